@@ -8,6 +8,7 @@ const { say } = Reflect.get(window, 'etcdlabBoot');
 
 // The first of these that is visible holds the picture. Its parts are stacked without the gaps between them.
 const STAGES = [
+  ['.page[data-slide][data-board=false]', 'main'],
   ['.whiteboard-main', '.whiteboard-body > .headline-text, .logs-pane, .figure'],
   ['.board-logs', '.board-body'],
   ['.story', '.story-picture'],
@@ -18,11 +19,11 @@ const STAGES = [
 ];
 // Controls, and hints about them. A table has buttons that are a part of the picture.
 const OMITTED = `
-  button:not(table *, .registry *, .inside-parts *, .figure), .registry :is(.link-like, .borderless), .player, .menu,
+  button:not(table *, .registry *, .inside-parts *, .figure, .options *), .registry :is(.link-like, .borderless), .player, .menu,
   select, input, textarea, .unseen, .splitter, .diagram-menu, .has-menu:not(.flight), .sequence-controls,
   .history-controls, .inside-controls, .inside-space > div, [data-following=false] .inside-head p, .journey, .forecasts,
   .member-ghost, .member-preview:not(:has(ol)), .membership-slot:has(.membership) ~ *, .board-offers, .board-picker,
-  .same-command b, .log-cell:has(> .add)`;
+  [data-slide] :is(.tab-bar, .transport, .stage-actions), .same-command b, .log-cell:has(> .add)`;
 
 const FONTS = [
   { family: 'Lab Sans', file: './inter.woff2', weights: '400 700', fallback: 'Inter, Helvetica, Arial, sans-serif' },
@@ -110,18 +111,15 @@ function paint(name, colour, opacity = 1) {
   return { [name]: `rgb(${channels})`, [`${name}-opacity`]: alpha * opacity < 1 ? alpha * opacity : null };
 }
 
-/** Presenting magnifies views with `zoom`, which computed lengths do not include. */
-const zoomOf = (/** @type {Element} */ element) => element.currentCSSZoom ?? 1;
-
-/** @type {(style: CSSStyleDeclaration, zoom: number) => Record<string, string | number | null>} */
-function font(style, zoom) {
+/** @type {(style: CSSStyleDeclaration) => Record<string, string | number | null>} */
+function font(style) {
   const { family, fallback } = FONTS.find((it) => style.fontFamily.includes(it.family)) ?? FONTS[0];
   return {
     'font-family': `'${family}', ${fallback}`,
-    'font-size': parseFloat(style.fontSize) * zoom,
+    'font-size': parseFloat(style.fontSize),
     'font-weight': style.fontWeight,
     'font-style': style.fontStyle === 'normal' ? null : style.fontStyle,
-    'letter-spacing': parseFloat(style.letterSpacing) * zoom || null,
+    'letter-spacing': parseFloat(style.letterSpacing) || null,
     'text-decoration': style.textDecorationLine === 'line-through' ? 'line-through' : null,
   };
 }
@@ -143,7 +141,7 @@ function copyShape(shape, isNested = false) {
     ...Object.fromEntries([...GEOMETRY.map((name) => [name, shape.getAttribute(name)]), ...styles]),
     ...paint('fill', style.fill, +style.fillOpacity),
     ...paint('stroke', style.stroke, +style.strokeOpacity),
-    ...(isText && font(style, 1)),
+    ...(isText && font(style)),
     transform: isNested ? null : `matrix(${[a, b, c, d, e, f].map((it) => +it.toFixed(4))})`,
   };
   const isBlank = attributes.fill === 'none' && attributes.stroke === 'none';
@@ -172,7 +170,7 @@ function drawText(canvas, node, parent) {
     }
   }
 
-  const attributes = { ...font(style, zoomOf(parent)), ...paint('fill', style.color) };
+  const attributes = { ...font(style), ...paint('fill', style.color) };
   const drawLine = (/** @type {typeof lines[0]} */ { text, box }) => {
     // In both fonts, the baseline is about a fifth of the line above its bottom.
     const place = { x: box.left, y: box.bottom - (box.bottom - box.top) * 0.21 };
@@ -187,7 +185,7 @@ function drawText(canvas, node, parent) {
  * @type {(element: Element, style: CSSStyleDeclaration, box: Box) => string}
  */
 function drawBox(element, style, box) {
-  const length = (/** @type {string} */ name) => parseFloat(style.getPropertyValue(name)) * zoomOf(element);
+  const length = (/** @type {string} */ name) => parseFloat(style.getPropertyValue(name));
   const { width, height } = rectangle(box);
   const corner = style.borderTopLeftRadius.endsWith('%') ? Infinity : length('border-top-left-radius');
   const radius = Math.min(corner, width / 2, height / 2);
@@ -235,7 +233,7 @@ function drawBox(element, style, box) {
   }
   const [, colour, spread, inset] = style.boxShadow.match(/^(.*?\)) 0px 0px 0px ([\d.]+)px( inset)?/) ?? [];
   if (colour) {
-    const size = +spread * zoomOf(element);
+    const size = +spread;
     shapes.push(tag('rect', { ...rounded((inset ? size : -size) / 2), fill: 'none', ...paint('stroke', colour), 'stroke-width': size }));
   }
   return shapes.join('');
@@ -336,7 +334,7 @@ async function drawPicture(prefersTab) {
   const find = (/** @type {string} */ css, /** @type {ParentNode} */ root = document) => [...root.querySelectorAll(css)].filter(isShown);
   const [stageCss, partsCss] = STAGES.find(([css]) => find(css).length) ?? STAGES[0];
   const [stage] = find(stageCss);
-  const tabs = prefersTab ? find('.details > .tab') : [];
+  const tabs = prefersTab && !stage?.matches('[data-slide]') ? find('.details > .tab') : [];
   const parts = tabs.length || !stage ? tabs : find(partsCss, stage);
 
   const ids = { next: 1 };

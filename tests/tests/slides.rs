@@ -1,17 +1,19 @@
 //! Browser tests of a teacher's slides: saved pictures, printed steps, frames, and presenting with
 //! the two keys of a remote.
 
+use std::collections::BTreeSet;
+
 use etcd_lab_tests::browser::{Key, LabPage};
 use etcd_lab_tests::user::{dispatch_click, wait_for_leader};
 use serde_json::{Value, json};
 use test_support::sample;
 
-use crate::gallery::find_faults_of_page;
+use crate::gallery::{find_faults_of_page, find_faults_of_slide};
 
-const DEMONSTRATIONS: [&str; 9] = ["c3", "c1", "c2", "c4", "c5", "c6", "c7", "c8", "c9"];
+const DEMONSTRATIONS: [&str; 10] = ["c3", "c1", "c2", "c4", "c5", "c6", "c7", "c8", "c9", "c10"];
 const PROJECTORS: [(u32, u32); 2] = [(1280, 720), (1920, 1080)];
 /// No demonstration needs as many presses in one direction.
-const PRESSES_MAX: usize = 80;
+const PRESSES_MAX: usize = 120;
 
 fn wait_for(lab: &LabPage, css: &str) {
     lab.wait_until(css, || lab.count(css) > 0);
@@ -84,16 +86,16 @@ fn a_demonstration_prints_each_step_with_its_outcome() {
     wait_for(&lab, "[data-testid=slides-print]:enabled");
 
     lab.call_cdp("Emulation.setEmulatedMedia", json!({"media": "print"}));
-    let slides = lab.eval(
-        "return [...document.querySelectorAll('.slide')].map((it) => [
-             it.querySelector('h2').innerText,
-             atob(it.querySelector('img').src.split(',')[1]).includes('Quorum lost'),
-             it.querySelector('.slide-stage pre').innerText.includes('put bet three'),
-         ])",
+    // For each step: whether its first slide has a question, and whether any has the command.
+    let steps = lab.eval(
+        "const slides = [...document.querySelectorAll('.slide')];
+         const text = (slide) => atob(slide.querySelector('img').src.split(',')[1]);
+         return Object.entries(Object.groupBy(slides, (it) => it.querySelector('h2').textContent)).map(([title, own]) =>
+             [title, text(own[0]).includes('?'), own.some((it) => text(it).includes('put bet three'))])",
     );
     assert_eq!(
-        slides,
-        json!([["One of three fails", false, true], ["One of two fails", true, false]])
+        steps,
+        json!([["One of three fails", true, true], ["One of two fails", true, false]])
     );
     assert_eq!(lab.eval("return document.querySelector('main').offsetHeight"), 0);
     wait_for(&lab, "[data-presenting=false] [data-step=two][data-passed=false]");
@@ -144,36 +146,31 @@ fn the_whiteboard_is_presented_and_the_keys_hide_and_show_its_answers() {
     lab.assert_clean();
 }
 
-/// Presses the key until `goal` is shown, and checks every slide on the way. Returns their steps.
-fn walk(lab: &LabPage, key: Key, goal: &str) -> Vec<String> {
-    let overflow = "const it = document.querySelector('.lesson-step'); \
-        return it.scrollHeight - it.clientHeight";
-    let places = "return ['.present-next', '.pane.lesson'].map((css) => { \
-        const box = document.querySelector(css).getBoundingClientRect(); \
-        return [box.right, box.bottom].map(Math.round) })";
-    let mut first_places = None;
-    let mut steps = Vec::new();
+/// Presses the key until `goal` is shown, and measures every slide on the way. Returns each one's step, parts
+/// and sentences.
+fn walk(lab: &LabPage, key: Key, goal: &str, faults: &mut BTreeSet<String>) -> Vec<[String; 3]> {
+    let read = "const texts = [...document.querySelectorAll('.slide-title, .caption, .slide-output, \
+            [data-testid=squares-title], .inside-head h2, .predict:not([hidden]) .right')];
+        const isShown = (it) => it.checkVisibility({ visibilityProperty: true }) && it.offsetWidth > 1;
+        return [document.querySelector('.lesson-body').dataset.step, document.querySelector('.page').dataset.slide,
+            texts.filter(isShown).map((it) => it.textContent).join()]";
+    let mut slides = Vec::new();
     for _ in 0..PRESSES_MAX {
         lab.await_promise("new Promise((done) => setTimeout(done, 400, true))", vec![]);
         wait_for(lab, "[data-testid=present-next]:enabled");
-        let step = lab.attribute(".lesson-body", "data-step").expect("a step");
         // A view may still be moving.
-        let is_sound = || find_faults_of_page(lab).is_empty() && lab.eval(overflow) == 0;
-        if !(0..10).any(|_| is_sound()) {
-            panic!("{step}: {:?}, {} px too long", find_faults_of_page(lab), lab.eval(overflow));
-        }
+        let found = (0..4).map(|_| find_faults_of_slide(lab)).find(Vec::is_empty);
+        let found = found.unwrap_or_else(|| find_faults_of_slide(lab));
+        let slide: [String; 3] = serde_json::from_value(lab.eval(read)).expect("a slide");
+        faults.extend(found.iter().map(|it| format!("{} ({}): {it}", slide[0], slide[1])));
 
-        let places = lab.eval(places);
-        assert_eq!(*first_places.get_or_insert(places.clone()), places, "{step}");
-
-        steps.push(step);
+        slides.push(slide);
         if lab.count(goal) > 0 {
-            steps.dedup();
-            return steps;
+            return slides;
         }
         lab.type_keys(key);
     }
-    panic!("the keys do not lead to {goal}: {steps:?}");
+    panic!("the keys do not lead to {goal}: {slides:#?}");
 }
 
 #[test]
@@ -187,11 +184,17 @@ fn the_arrow_keys_lead_through_each_demonstration_and_back() {
         wait_for(&lab, "[data-testid=lesson-skip]:enabled");
         lab.click("[data-testid=present]");
 
-        let forwards = walk(&lab, Key::Right, "[data-testid=lesson-finish]:not([hidden])");
-        assert_eq!(forwards.len(), lab.count(".marks > li") + 1, "{forwards:?}");
-        let beginning = format!("[data-step={}][data-passed=false]", forwards[0]);
-        let mut backwards = walk(&lab, Key::Left, &beginning);
+        wait_for(&lab, ":root:not([data-pointing]) [data-slide]");
+
+        let mut faults = BTreeSet::new();
+        let forwards =
+            walk(&lab, Key::Right, "[data-testid=lesson-finish]:not([hidden])", &mut faults);
+        let steps = BTreeSet::from_iter(forwards.iter().map(|it| &it[0]));
+        assert_eq!(steps.len(), lab.count(".marks > li") + 1, "{forwards:#?}");
+        let beginning = format!("[data-step={}][data-passed=false]", forwards[0][0]);
+        let mut backwards = walk(&lab, Key::Left, &beginning, &mut faults);
         backwards.reverse();
+        assert_eq!(faults, BTreeSet::new());
         assert_eq!(backwards, forwards);
         lab.assert_clean();
     }

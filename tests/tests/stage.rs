@@ -246,24 +246,26 @@ fn the_log_stays_at_its_end_when_its_pane_changes() {
     wait_for_leader(&lab);
     lab.click("[data-testid=side-log]");
     enter_ok(&lab, "for k in a b c d e f; do etcdctl put $k 1 >/dev/null; done");
-    let newest = "const log = document.querySelector('[data-testid=logs]');
-        const last = [...log.querySelectorAll('td.entry')].pop().getBoundingClientRect();
-        return last.right <= log.getBoundingClientRect().right + 1 && last.width > 0";
-    lab.wait_until("the newest entry in sight", || lab.eval(newest) == json!(true));
-    let unfold = "const log = document.querySelector('[data-testid=logs]').getBoundingClientRect();
-        const button = document.querySelector('[data-testid=logs] button')?.getBoundingClientRect();
-        return button?.left >= log.left && button.right <= log.right";
-    lab.wait_until("what unfolds the start in sight", || lab.eval(unfold) == json!(true));
+    let wait_for_entry = |content: &str| {
+        let newest = format!(
+            "const log = document.querySelector('[data-testid=logs]');
+            const last = [...log.querySelectorAll('text')].findLast((it) => it.textContent === '{content}');
+            const box = last?.getBoundingClientRect();
+            return box?.width > 0 && box.right <= log.getBoundingClientRect().right + 1"
+        );
+        lab.wait_until(content, || lab.eval(&newest) == json!(true));
+    };
+    wait_for_entry("f=1");
     enter_ok(&lab, "for k in g h i j k l m; do etcdctl put $k 1 >/dev/null; done");
     for (width, height) in [(1366, 768), (900, 700), (1500, 800)] {
         lab.resize(width, height);
-        lab.wait_until("the newest entry in sight", || lab.eval(newest) == json!(true));
+        wait_for_entry("m=1");
     }
     // Switch to another tab and back.
     lab.click("[data-testid=side-members]");
     enter_ok(&lab, "etcdctl put z 1");
     lab.click("[data-testid=side-log]");
-    lab.wait_until("the newest entry in sight", || lab.eval(newest) == json!(true));
+    wait_for_entry("z=1");
     lab.assert_clean();
 }
 
@@ -374,14 +376,11 @@ fn a_demonstration_is_shown_with_a_remote() {
     lab.wait_until("the run", || lab.count("[data-step=who][data-passed=true]") == 1);
     assert_ne!(wait_for_leader(&lab), leads);
     assert_ne!(wait_for_leader(&lab), "m2", "the wrong answer must not come true");
-    assert_eq!(lab.count(".predict:not([hidden])"), 1, "the question stays");
-    assert_eq!(lab.count(".predict .right"), 0, "its answer waits for the next key");
-    lab.wait_until("its replay", || {
-        lab.eval("return document.querySelector('[data-testid=again]').disabled") == json!(false)
-    });
+    assert_eq!(lab.count(".predict .right"), 0, "its answer comes after the replay");
+    let is_ready = || lab.count("[data-testid=present-next]:enabled") == 1;
+    lab.wait_until("the outcome", is_ready);
+    let time_ms = lab.state()["time_ms"].clone();
     lab.type_keys(Key::Right);
-    lab.wait_until("the answer", || lab.count(".predict:not([hidden]) .right") == 1);
-    assert!(at("who"), "the replay comes first");
 
     // The replay waits at its first step.
     let position = || {
@@ -398,10 +397,11 @@ fn a_demonstration_is_shown_with_a_remote() {
         lab.wait_until("the replay's step", || position() == Some((step, count)));
     }
     lab.type_keys(Key::Right);
-    lab.wait_until("the present", || position().is_none());
+    lab.wait_until("the answer", || lab.count(".predict:not([hidden]) .right") == 1);
+    assert_eq!((position(), &lab.state()["time_ms"]), (None, &time_ms), "time has stood still");
     for (key, step) in [(Key::PageDown, "back"), (Key::Left, "who"), (Key::Right, "back")] {
         lab.type_keys(key);
-        lab.wait_until(step, || at(step) && lab.count("[data-testid=present-next]:enabled") == 1);
+        lab.wait_until(step, || at(step) && is_ready());
     }
     assert!(lab.text("[data-testid=present-bar]").contains("Step 2 of 3"));
     assert_eq!(lab.count("[data-testid=again]:disabled"), 1, "the election is not replayed again");

@@ -241,10 +241,9 @@ fn the_presenter_window_drives_the_lesson_and_a_blocked_one_is_reported() {
         lab.wait_until(text, || lab.eval(&format!("return {}?.textContent", find(testid))) == text);
     };
     wait_for_text("presenter-solution", "etcdctl put name Alice");
-    for effect in ["run the solution", "reveal and replay", "go to the next step"] {
-        wait_for_text("presenter-next", &format!("Next: {effect}"));
-        lab.eval(&format!("{}.click()", find("presenter-next")));
-    }
+    wait_for_text("presenter-next", "Next: run the solution");
+    let press = format!("const it = {}; it.click(); return it.textContent", find("presenter-next"));
+    lab.wait_until("the step's last slide", || lab.eval(&press) == "Next: go to the next step");
     wait_for_element(&lab, "[data-lesson=v1][data-step=get]");
     wait_for_text("presenter-solution", "etcdctl get name");
     assert_eq!(lab.eval("return typeof second.etcdlab"), "undefined");

@@ -66,7 +66,7 @@ function findTexts() {
 function findOverflow({ element, words, edges }) {
   if (element.closest('svg, .terminal-screen')) return [];
   // A font's box is a little higher than a tight line.
-  const slack = parseFloat(styleOf(element).fontSize) * element.currentCSSZoom / 3;
+  const slack = parseFloat(styleOf(element).fontSize) / 3;
   let [checksX, checksY] = [true, true];
 
   for (const box of withAncestors(element)) {
@@ -140,7 +140,7 @@ function findSmallTexts(texts, minimum) {
   const smallest = new Map();
   for (const { element } of texts) {
     const isDrawn = element instanceof SVGGraphicsElement;
-    const scale = isDrawn ? diagonal(element.getBoundingClientRect()) / diagonal(element.getBBox()) : element.currentCSSZoom;
+    const scale = isDrawn ? diagonal(element.getBoundingClientRect()) / diagonal(element.getBBox()) : 1;
     const size = parseFloat(styleOf(element).fontSize) * scale;
     const name = nameOf(element.closest('svg')?.parentElement ?? element.closest('[class]') ?? element);
     if (size < (smallest.get(name) ?? minimum - 0.05)) smallest.set(name, size);

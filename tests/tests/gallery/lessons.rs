@@ -24,7 +24,7 @@ const RAFT_LESSONS: ([&str; 3], usize) = (["r1", "r2", "r3"], 45);
 
 const PRIMARY: &str = ".lesson-actions .lesson-onward";
 
-fn measure(lab: &LabPage) -> Value {
+pub(super) fn measure(lab: &LabPage) -> Value {
     let script = include_str!("calm.js").replace("\nexport ", "\n");
     // Replies arrive in order, so this waits for the view's pending queries.
     lab.trace_hash();

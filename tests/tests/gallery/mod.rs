@@ -25,8 +25,10 @@ use cases::{
 const SAMPLING_STEP: usize = 12;
 /// The height that the manual recommends for a frame.
 const FRAME_HEIGHT_PX: u32 = 640;
-const TEXT_PX_MIN: u32 = 12;
-const PROJECTED_TEXT_PX_MIN: u32 = 16;
+/// The smallest text, as an expression for the checker.
+const TEXT_PX_MIN: &str = "12";
+const SLIDE_TEXT_PX_MIN: &str = "innerHeight * 0.023";
+const SLIDE_WORDS_MAX: usize = 50;
 
 #[derive(Default)]
 struct Exhibit {
@@ -57,6 +59,25 @@ pub(crate) fn find_overflows(lab: &LabPage) -> Vec<String> {
 /// The faults of a screen that is not one of the gallery's cases.
 pub(crate) fn find_faults_of_page(lab: &LabPage) -> Vec<String> {
     call_checker(lab, &format!("findFaults({TEXT_PX_MIN})"))
+}
+
+/// The faults of a slide at rest, whose only controls are the answers to a question.
+pub(crate) fn find_faults_of_slide(lab: &LabPage) -> Vec<String> {
+    let seen = lessons::measure(lab);
+    let list = |name: &str| {
+        Vec::from_iter(seen[name].as_array().expect(name).iter().filter_map(|it| it.as_str()))
+    };
+    let words = list("words");
+    let controls = list("controls").into_iter().filter(|it| !it.ends_with("-option"));
+
+    let mut faults = call_checker(lab, &format!("findFaults({SLIDE_TEXT_PX_MIN})"));
+    faults.extend(controls.map(|it| format!("control: {it}")));
+    faults.extend(list("scrolling").iter().map(|it| format!("scrolling: {it}")));
+    faults.extend(
+        (words.len() > SLIDE_WORDS_MAX)
+            .then(|| format!("{} words: {}", words.len(), words.join(" "))),
+    );
+    faults
 }
 
 fn wait_for(lab: &LabPage, css: &str) {
@@ -148,7 +169,7 @@ fn show(lab: &LabPage, case: &Case) -> Option<&'static str> {
 }
 
 /// Checks the shown page, and prints its faults.
-fn examine(lab: &LabPage, name: String, minimum_px: u32) -> Exhibit {
+fn examine(lab: &LabPage, name: String, minimum_px: &str) -> Exhibit {
     let check = || {
         // Replies arrive in order, so this waits for the view's pending queries.
         lab.trace_hash();
@@ -237,7 +258,7 @@ fn every_view_fits_wherever_it_is_shown() {
             let close = show(&lab, case);
             // The larger minimum is for projectors, so it does not apply to a phone.
             let is_projected = case.place.is_presented() && !case.is_on_phone();
-            let minimum_px = if is_projected { PROJECTED_TEXT_PX_MIN } else { TEXT_PX_MIN };
+            let minimum_px = if is_projected { SLIDE_TEXT_PX_MIN } else { TEXT_PX_MIN };
             exhibits.push(Exhibit {
                 is_on_phone: case.is_on_phone(),
                 order: (case.is_explained, case.view),

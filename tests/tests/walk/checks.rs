@@ -14,6 +14,7 @@ pub(super) enum FaultKind {
     PromptOutOfSight,
     FocusLost,
     ViewOutOfReach,
+    PrimaryButtons,
     StoredWork,
     Error,
     Stuck,
@@ -44,6 +45,8 @@ pub(super) fn check(
     ensure(is_in_sight, FaultKind::PromptOutOfSight, || format!("in {}", after.console))?;
     let lost = &after.lost_views;
     ensure(lost.is_empty(), FaultKind::ViewOutOfReach, || format!("{lost:?}"))?;
+    let primary = &after.primary_buttons;
+    ensure(primary.len() < 2, FaultKind::PrimaryButtons, || format!("{primary:?}"))?;
     // Tab leaves the page after its last control.
     let keeps_focus = before.has_focus
         && before.loaded_at == after.loaded_at
@@ -186,7 +189,8 @@ fn check_stored_work(before: &Sight, action: &Action, after: &Sight) -> Result<(
     let playgrounds = |it: &Sight| {
         let sessions = it.stored.iter().filter(|(key, _)| key.starts_with("etcd-lab.session."));
         let is_playground = |text: &&String| {
-            ["\tseed=", "\tscene="]
+            // A playground behind the practice page has that page's address.
+            ["\tseed=", "\tscene=", "\tpractice"]
                 .iter()
                 .any(|it| text.lines().next().is_some_and(|line| line.contains(it)))
         };

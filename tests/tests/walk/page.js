@@ -60,6 +60,19 @@
     return tabs.filter((it) => !isThere(it.closest('details')?.querySelector('summary') ?? it)).map((it) => it.dataset.testid);
   }
 
+  function primaryButtons() {
+    const probe = document.body.appendChild(document.createElement('i'));
+    probe.style.color = 'var(--accent)';
+    const accent = getComputedStyle(probe).color;
+    probe.remove();
+    const isPrimary = (/** @type {HTMLElement} */ it) => {
+      const { left, top, width, height } = it.getBoundingClientRect();
+      const isOnTop = it.contains(document.elementFromPoint(left + width / 2, top + height / 2));
+      return isOnTop && it.checkVisibility({ opacityProperty: true }) && getComputedStyle(it).backgroundColor === accent;
+    };
+    return all('button').filter(isPrimary).map((it) => it.dataset.testid ?? it.textContent);
+  }
+
   function look() {
     const prompt = findPrompt();
     const [line, screen] = [prompt, byId('terminal-screen')].map((it) => it?.getBoundingClientRect());
@@ -73,6 +86,7 @@
       lists: named(LISTS).map(([name]) => name),
       machines: all('[data-testid=console-host]').map((it) => it.dataset.host).filter((it) => !it?.includes(':')),
       lostViews: lostViews(),
+      primaryButtons: primaryButtons(),
       hasPrompt: !!prompt,
       isPromptInSight: !!line && !!screen && line.bottom > screen.top && line.top + 8 < screen.bottom,
       isSettingUp: !!byId('setup')?.checkVisibility(),

@@ -25,8 +25,7 @@ pub(crate) struct Screen {
     pub(crate) primary: Option<Message>,
     pub(crate) tips: Tips,
     pub(crate) replays: Replays,
-    /// The step is about what the terminal prints.
-    pub(crate) is_about_output: bool,
+
     /// The diagram shows values, because logs and terms have not been introduced.
     pub(crate) shows_values: bool,
     /// The solution from which a touch screen offers words to tap, if it offers any.

@@ -75,8 +75,6 @@ pub(crate) struct Needs {
     pub(crate) sizes: PaneSizes,
     pub(crate) stage: StageContent,
     pub(crate) height: Height,
-    /// The tallest view of any step. A presented guide is sized for it, and so keeps its width.
-    pub(crate) tallest: Height,
     /// The rows of the timeline; 0 while it is a thin bar.
     pub(crate) lanes: usize,
     pub(crate) maximised: Option<Pane>,
@@ -87,8 +85,6 @@ pub(crate) struct Needs {
     pub(crate) is_editing: bool,
     /// The terminal has a row of words to tap.
     pub(crate) has_words: bool,
-    /// The presented step is about what the terminal prints.
-    pub(crate) is_about_output: bool,
     /// The guide plays the stage's steps.
     pub(crate) has_walkthrough: bool,
     /// The guide has a result, and the button that leads on.
@@ -147,6 +143,8 @@ impl Grid {
 
 pub(crate) fn arrange(needs: &Needs) -> Grid {
     match (Viewport::of(needs.window), needs.pane) {
+        // The other panes of a slide lie over its stage.
+        (Viewport::Large, _) if needs.is_presenting => Grid::only(Stage),
         (Viewport::Large, _) => arrange_large(needs),
         (_, Pane::Lesson) if needs.has_guide => Grid::only(Guide),
         (Viewport::Low, Pane::Cluster) if needs.has_walkthrough => {
@@ -163,12 +161,7 @@ pub(crate) fn arrange(needs: &Needs) -> Grid {
 }
 
 fn arrange_large(needs: &Needs) -> Grid {
-    let guide_percent = match needs {
-        Needs { has_guide: false, .. } => 0,
-        Needs { is_presenting: true, tallest: Height::Tallest, .. } => 24,
-        Needs { is_presenting: true, .. } => 33,
-        _ => u32::from(needs.sizes.lesson),
-    };
+    let guide_percent = if needs.has_guide { u32::from(needs.sizes.lesson) } else { 0 };
     let above_terminal = |height| Grid::column(&[(Stage, REST), (Terminal, height)]);
     let is_tall = needs.height >= Height::Tall;
 
@@ -176,11 +169,6 @@ fn arrange_large(needs: &Needs) -> Grid {
     let stage = if needs.has_walkthrough { StageContent::Diagram } else { needs.stage };
     let grid = match (stage, needs.layout) {
         (StageContent::Nothing, _) => Grid::only(Terminal),
-        // With magnified text, the explanation needs the whole screen.
-        (StageContent::Explanation, _) if needs.is_presenting => {
-            let percent = if needs.has_guide { guide_percent } else { 30 };
-            return Grid::only(Stage).with_left(Steps, &format!("{percent}%"));
-        }
         (StageContent::Explanation, _) => {
             let width = if needs.has_guide { "minmax(0, 1.5fr)" } else { "minmax(0, 1.8fr)" };
             Grid::column(&[(Steps, "fit-content(74%)"), (Terminal, TERMINAL_REST)])
@@ -191,10 +179,6 @@ fn arrange_large(needs: &Needs) -> Grid {
         (StageContent::Controls, _) => Grid::column(&[(Stage, "auto"), (Terminal, TERMINAL_REST)]),
         (StageContent::Comparison, _) => above_terminal("minmax(110px, 28%)"),
         (_, Layout::Terminal) if needs.is_editing && is_tall => above_terminal("60%"),
-        _ if needs.is_presenting && needs.is_about_output => above_terminal("46%"),
-        (StageContent::Diagram, Layout::Terminal) if needs.is_presenting => above_terminal("30%"),
-        _ if needs.is_presenting && needs.height == Height::Tallest => above_terminal("12%"),
-        _ if needs.is_presenting => above_terminal("minmax(90px, 15%)"),
         (_, Layout::Terminal) => {
             let percent = needs.height.percent(needs.sizes);
             let height = format!("minmax(150px, calc({percent}% + {}px))", needs.lanes * LANE_PX);
@@ -278,6 +262,10 @@ mod tests {
         let mut rng = XorShift64(1);
         for _ in 0..2_000 {
             let needs = generate(&mut rng);
+            if needs.is_presenting && Viewport::of(needs.window) == Viewport::Large {
+                assert_eq!(arrange(&needs).slot_names(), "stage");
+                continue;
+            }
             let shows = |pane, slot| arrange(&Needs { pane, ..needs }).shows(slot);
             for (pane, slot, has_content) in [
                 (Pane::Lesson, Guide, needs.has_guide),
@@ -285,9 +273,7 @@ mod tests {
                 (Pane::Cluster, Steps, needs.stage == Explanation),
                 (Pane::Console, Terminal, true),
             ] {
-                let gives_way =
-                    pane != Pane::Cluster && needs.is_presenting && needs.stage == Explanation;
-                assert!(!has_content || gives_way || shows(pane, slot), "{slot:?}: {needs:?}");
+                assert!(!has_content || shows(pane, slot), "{slot:?}: {needs:?}");
                 assert!(
                     has_content || Pane::ALL.iter().all(|it| !shows(*it, slot)),
                     "{slot:?}: {needs:?}"
@@ -339,17 +325,11 @@ mod tests {
     }
 
     #[test]
-    fn a_presented_lessons_left_column_has_one_width_in_all_views() {
+    fn a_slide_has_only_the_stage_in_its_grid() {
         let mut rng = XorShift64(3);
         for _ in 0..100 {
-            let needs = Needs {
-                window: (1280, 720),
-                has_guide: true,
-                is_presenting: true,
-                tallest: Height::Tallest,
-                ..generate(&mut rng)
-            };
-            assert!(arrange(&needs).columns.starts_with("24% "), "{needs:?}");
+            let needs = Needs { window: (1280, 720), is_presenting: true, ..generate(&mut rng) };
+            assert_eq!(arrange(&needs).slot_names(), "stage", "{needs:?}");
         }
     }
 

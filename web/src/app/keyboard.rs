@@ -114,7 +114,12 @@ pub(crate) fn install(controller: &Rc<Controller>) {
             target.is_some_and(|at| at.closest(SHORTCUT_AREAS).is_ok_and(|at| at.is_some()));
         let is_done = handle_shortcut(&controller, &key.key())
             || match is_letter(&key.key()) {
-                true if in_picture => handle_diagram_key(&controller, &key.key()),
+                // A presenter who types means the terminal.
+                true if in_picture
+                    && (key.key() == "P" || !controller.state().page.is_presenting) =>
+                {
+                    handle_diagram_key(&controller, &key.key())
+                }
                 true => forward_to_console(&controller, &key.key()),
                 false => false,
             };
@@ -209,8 +214,21 @@ fn handle_player_key(controller: &Rc<Controller>, target: Option<&Element>, key:
     let has_own_page = state.activities.story.is_some() || state.shows_board(controller);
     let is_presenting = state.page.is_presenting && !has_own_page;
     match command {
-        Command::Next if is_presenting => advance_presentation(controller),
-        Command::Back if is_presenting => rewind_presentation(controller),
+        Command::Next | Command::Back if is_presenting => {
+            // A control with the focus would come into sight.
+            focus_diagram(None);
+            match command {
+                Command::Next => advance_presentation(controller),
+                _ => rewind_presentation(controller),
+            }
+        }
+        Command::Close
+            if is_presenting
+                && state.activities.learning.is_presented(&state)
+                && !state.session.is_explaining() =>
+        {
+            return false;
+        }
         // Page Up and Page Down scroll these texts.
         _ if key.starts_with("Page") && is_on(".lesson-step, .console") => return false,
         Command::Close if has_own_page && state.page.is_presenting => {

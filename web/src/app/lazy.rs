@@ -72,6 +72,8 @@ pub(crate) enum LazyComponent {
     Registry,
     RegistryOffer,
     SeekProgress,
+    SlideOutput,
+    SlideTitle,
     SceneIntro,
     SetupNotice,
     Share,
@@ -235,7 +237,9 @@ LazyComponent::StepBar => {
             })
             .collect(),
         LazyComponent::RegistryOffer => crate::app::view::registry_offer::render_registry_offer(&controller),
-        LazyComponent::PresentBar => render_present_bar(&controller, state),
+        LazyComponent::SlideOutput => crate::app::presenting::slide::render_output(&controller, state),
+LazyComponent::SlideTitle => crate::app::presenting::slide::render_title(state),
+LazyComponent::PresentBar => render_present_bar(&controller, state),
         LazyComponent::Tab(tab) => tab.render(ViewContext {
             is_guided: state.activities.learning.is_guiding(),
             session: controller.session(),

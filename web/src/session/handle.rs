@@ -58,6 +58,8 @@ pub(crate) enum Request {
     },
     /// Shows `/registry` as squares, or else as the tree and the treemap.
     KeyPicture(draw::registry::KeyPicture),
+    /// Names the next input after its button, for a demonstration.
+    Label(Rc<str>),
     Redraw,
 }
 

@@ -97,6 +97,12 @@ pub(crate) enum ReplayEvent {
     Resume,
     /// Pauses at the next or the previous step. The step after the last is the present.
     Step(i8),
+    /// Pauses at a step of a slide's replay.
+    Show {
+        replay: Rc<Replay>,
+        at: usize,
+        moves: bool,
+    },
     Stop,
 }
 
@@ -359,6 +365,11 @@ impl ReplayState {
             ReplayEvent::Repeat => {
                 self.end();
                 self.show(0, start, None);
+            }
+            ReplayEvent::Show { replay, at, moves } => {
+                self.end();
+                (self.last, self.is_ignored) = (Some(replay), false);
+                self.show(at, if moves { start } else { 1.0 }, None);
             }
             ReplayEvent::Stop => self.end(),
         }

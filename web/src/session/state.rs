@@ -13,6 +13,8 @@ use std::rc::Rc;
 /// Cloning is cheap, because the parts are shared.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct SessionState {
+    /// The label of the button whose command has not been recorded yet.
+    pub(crate) pressed_label: Option<Rc<str>>,
     pub(crate) params: Rc<Params>,
     pub(crate) frame: Rc<Frame>,
     /// False until the first frame.
@@ -95,6 +97,7 @@ impl SessionState {
         }
         let frame = Rc::new(frame);
         SessionState {
+            pressed_label: None,
             diagram: DiagramState::new(&frame),
             frame,
             branches: Rc::new(Branches::new(&params.options)),

@@ -233,6 +233,10 @@ split_point! {
     fn load() -> Module { Module { render: inside::view::render, explain: why::explain } }
 }
 
+pub(crate) async fn load_explainer() -> fn(&why::Facts, &why::Question) -> why::Explanation {
+    load().await.explain
+}
+
 #[derive(Properties, PartialEq)]
 struct DownloadProps {
     session: SessionHandle,

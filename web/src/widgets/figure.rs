@@ -4,7 +4,7 @@ use super::ByIdentity;
 use super::log_grid::{Extent, LogGridView};
 use super::player::MOVE_MS;
 use super::shapes::render_shapes;
-use super::size::use_size;
+use super::size::use_drawing_size;
 use crate::browser::language::current_language;
 use draw::{Drawing, Entity, Group, Language, Places, View, format_coordinate};
 use gloo::render::request_animation_frame;
@@ -107,7 +107,7 @@ pub(crate) struct PictureProps {
 #[component]
 pub(crate) fn StepPicture(PictureProps { replay, at, language }: &PictureProps) -> Html {
     let node = use_node_ref();
-    let (width, height) = use_size(&node);
+    let (width, height) = use_drawing_size(&node);
     let steps = use_mut_ref(|| (None, None));
     let (previous, current) = &mut *steps.borrow_mut();
     let is_new = *current != Some(*at);

@@ -4,7 +4,6 @@
 //! they always do what the buttons do.
 
 use super::icons::{Icon, render_icon};
-use super::size::zoom_of;
 use super::text::render_code_spans;
 use crate::browser::language::{fill, say};
 use draw::Step;
@@ -256,7 +255,7 @@ pub(crate) fn use_step_scroller(step: Option<usize>) -> NodeRef {
         let Some(scroller) = scroller.cast::<Element>() else { return };
         let middle = |element: &Element| {
             let edges = element.get_bounding_client_rect();
-            (edges.top() + edges.bottom()) / 2.0 / zoom_of(element)
+            (edges.top() + edges.bottom()) / 2.0
         };
         // `scrollIntoView` would also move the page.
         let current = scroller.query_selector("li + li > [aria-current]").ok().flatten();
@@ -284,6 +283,28 @@ pub(crate) fn press(command: Command) -> bool {
 /// Starts a visible player that still shows the present. Returns false if there is none.
 pub(crate) fn start() -> bool {
     find_button(Command::Next, false).inspect(HtmlElement::click).is_some()
+}
+
+const START_POLL_MS: u32 = 20;
+const START_POLLS_MAX: u32 = 500;
+
+/// Like [`start`], but at its last step.
+pub(crate) fn start_at_end() -> bool {
+    let has_started = start();
+    if has_started {
+        go_to_end(START_POLLS_MAX);
+    }
+    has_started
+}
+
+/// A step's buttons exist only after a render, and Inside first has to visit the past.
+fn go_to_end(polls_left: u32) {
+    let is_starting = polls_left > 0 && find_button(Command::Close, true).is_none();
+    if is_starting {
+        Timeout::new(START_POLL_MS, move || go_to_end(polls_left - 1)).forget();
+    } else if press(Command::Next) {
+        Timeout::new(0, || go_to_end(0)).forget();
+    }
 }
 
 #[cfg(test)]

@@ -55,15 +55,43 @@ pub(crate) fn use_size(node: &NodeRef) -> (i32, i32) {
     *size
 }
 
-/// The window's pixels for each of the element's own. Presenting magnifies the stage.
-pub(crate) fn zoom_of(element: &Element) -> f64 {
-    let zoom = js_sys::Reflect::get(element, &"currentCSSZoom".into());
-    zoom.ok().and_then(|it| it.as_f64()).unwrap_or(1.0)
+thread_local! {
+    static SLIDE_SCALE: std::cell::Cell<f64> = const { std::cell::Cell::new(1.0) };
 }
 
-/// The pointer's distance from the element's left edge, in the element's own pixels.
+/// How much larger a slide's text is. Its smallest, of 12 px, gets 2.3 % of a 16:9 slide's height.
+pub(crate) fn slide_scale((width, height): (i32, i32)) -> f64 {
+    1.4 * f64::min(f64::from(width) / 1280.0, f64::from(height) / 720.0)
+}
+
+/// Tells the style sheets and [`use_drawing_size`].
+pub(crate) fn set_slide_scale(scale: f64) {
+    SLIDE_SCALE.set(scale);
+    let root = web_sys::window().and_then(|it| it.document()?.document_element());
+    let root = root.and_then(|it| it.dyn_into::<web_sys::HtmlElement>().ok());
+    root.map(|it| it.style().set_property("--scale", &scale.to_string()));
+}
+
+/// The pixels for each unit of a drawing.
+pub(crate) fn drawing_scale() -> f64 {
+    SLIDE_SCALE.get()
+}
+
+/// The value of an SVG's `width` or `height` attribute, for a length in the units of its drawing.
+pub(crate) fn format_pixels(units: f64) -> String {
+    draw::format_coordinate(units * drawing_scale())
+}
+
+/// The size of the view box of a drawing that fills the element. On a slide, its units are larger.
+#[hook]
+pub(crate) fn use_drawing_size(node: &NodeRef) -> (i32, i32) {
+    let (width, height) = use_size(node);
+    [width, height].map(|it| (f64::from(it) / drawing_scale()) as i32).into()
+}
+
+/// The pointer's distance from the element's left edge, in the units of its drawing.
 pub(crate) fn pointer_x(event: &MouseEvent, element: &Element) -> f64 {
-    (f64::from(event.client_x()) - element.get_bounding_client_rect().left()) / zoom_of(element)
+    (f64::from(event.client_x()) - element.get_bounding_client_rect().left()) / drawing_scale()
 }
 
 /// The width and height of the window, or of the frame that holds the page.

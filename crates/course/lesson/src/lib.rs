@@ -56,6 +56,8 @@ pub type Files = BTreeMap<String, String>;
 pub const FIRST_LANGUAGE: &str = "en";
 /// The maximum number of words in a step.
 pub const WORDS_MAX: usize = 120;
+/// The same for a step's title with its question, which are one slide.
+pub const SLIDE_WORDS_MAX: usize = 50;
 
 /// An error in a source file.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]

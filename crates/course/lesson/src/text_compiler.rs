@@ -112,8 +112,14 @@ impl TextCompiler<'_> {
         let in_step = count_words(&text) + in_prediction + in_goals;
         self.words_max = self.words_max.max(in_step);
         let limit = self.kind.words_max();
+        let in_slide = step.title.split_whitespace().count() + in_prediction;
         let findings = [
             too_long_error("this step", in_step, limit),
+            too_long_error(
+                "the slide with this step's title and question",
+                in_slide,
+                crate::SLIDE_WORDS_MAX,
+            ),
             too_long_error("this step's `### after`", count_words(&after), limit),
         ];
         for finding in findings.into_iter().flatten() {

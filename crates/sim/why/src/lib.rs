@@ -51,7 +51,7 @@ use draft::Draft;
 pub use message::Message;
 pub use narration::{has_slow_disk, narrate, was_refused};
 pub use output::answer;
-pub use replay::{replay, replay_election};
+pub use replay::{replay, replay_election, replay_step};
 use timeline::facts::MemberIndex;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -14,8 +14,26 @@ const RECENT_US: Micros = 2_000_000;
 /// of its last read or write, or else of the campaign that it forced.
 /// `None` if there was none of these.
 pub fn replay(facts: &Facts, input_us: Micros) -> Option<Explanation> {
+    replay_within(facts, input_us, RECENT_US)
+}
+
+/// The steps of a lesson's step, which began at `step_us`: of its first read or write that has failed, or
+/// else those of [`replay`] since its last input, however long ago.
+pub fn replay_step(facts: &Facts, step_us: Micros, input_us: Micros) -> Option<Explanation> {
+    let has_failed = |run: &&Run| {
+        run.began_us >= step_us && is_read_or_write(run) && run.code.is_some_and(|it| it != 0)
+    };
+    let Some(run) = facts.runs.iter().find(has_failed) else {
+        return replay_within(facts, input_us, facts.now.time_us);
+    };
+    let mut draft = Draft::new(facts);
+    request::tell_deciding_call(&mut draft, run);
+    moving_steps(draft, run.began_us)
+}
+
+fn replay_within(facts: &Facts, input_us: Micros, recent_us: Micros) -> Option<Explanation> {
     let since = || facts.raft.iter().rev().take_while(|it| it.state.time_us >= input_us);
-    let is_recent = |time_us: Micros| time_us + RECENT_US > facts.now.time_us;
+    let is_recent = |time_us: Micros| time_us + recent_us > facts.now.time_us;
     let run = facts.runs.iter().rfind(|it| it.began_us >= input_us && is_read_or_write(it));
     let run = run.filter(|it| it.ended_us.is_some_and(is_recent));
     let win = since().find(|it| election::is_win(it)).filter(|it| is_recent(it.state.time_us));
@@ -48,14 +66,28 @@ pub fn replay_election(facts: &Facts) -> Option<Explanation> {
     moving_steps(draft, 0)
 }
 
+impl Step {
+    /// Whether it only points at the member that the user has acted on, if at anything.
+    pub fn is_about_input(&self) -> bool {
+        self.marks.iter().all(|mark| matches!(mark, Mark::Caption(_) | Mark::Subject(_)))
+    }
+
+    /// Whether it has a message, a timer or votes to watch.
+    fn is_moving(&self) -> bool {
+        self.marks.iter().any(|mark| {
+            !matches!(
+                mark,
+                Mark::Entry { .. } | Mark::Caption(_) | Mark::Subject(_) | Mark::Change(..)
+            )
+        })
+    }
+}
+
 fn moving_steps(draft: Draft<'_>, input_us: Micros) -> Option<Explanation> {
     let mut explanation = draft.finish();
     explanation.steps.retain(|step| step.state.time_us >= input_us);
     // The user has just seen the input itself.
-    let moves = |mark: &Mark| {
-        !matches!(mark, Mark::Entry { .. } | Mark::Caption(_) | Mark::Subject(_) | Mark::Change(..))
-    };
-    let first = explanation.steps.iter().position(|step| step.marks.iter().any(moves))?;
+    let first = explanation.steps.iter().position(Step::is_moving)?;
     explanation.steps.drain(..first);
 
     // One append can both overwrite a log and complete it.

@@ -14,6 +14,7 @@ pub(crate) mod rewind;
 pub(crate) mod scenario;
 pub(crate) mod screen;
 pub(crate) mod sequence;
+pub(crate) mod slides;
 pub(crate) mod timed;
 pub(crate) mod update;
 pub(crate) mod view;
@@ -124,14 +125,15 @@ pub(crate) struct Run {
     pub(crate) is_unfolded: bool,
     /// The solution was shown.
     pub(crate) is_helped: bool,
-    /// The step's effects have been replayed in slow motion. At the end, the summary is revealed.
-    pub(crate) is_replayed: bool,
+    /// The presenter has revealed the answer, or at the end the summary.
+    pub(crate) is_revealed: bool,
+    pub(crate) presentation: slides::Presentation,
     /// The learner skipped the step, so its solution is played.
     pub(crate) is_skipped: bool,
     /// The script of a [`timed`] step has been played, which passes it.
     is_played: bool,
     /// The step to start at. Earlier steps are played invisibly.
-    target: usize,
+    pub(crate) target: usize,
     /// Also play the solution of the `target` step, visibly.
     shows_solution: bool,
     /// How many commands of a [`timed`] lesson were requested before its `target` step was ready.
@@ -205,7 +207,7 @@ impl LearningState {
             predicted: attempt.bet.filter(|_| attempt.is_marked),
             evidence: Some("".into()),
             is_explained: true,
-            is_replayed: true,
+            is_revealed: true,
             ..Run::default()
         })
     }
@@ -225,7 +227,7 @@ impl LearningState {
     /// Whether a step's prediction is marked: after its experiment and its replay, and for a class
     /// when the presenter says so.
     pub(crate) fn is_marked(&self, run: &Run, is_presenting: bool) -> bool {
-        let is_due = if is_presenting { run.is_replayed } else { run.is_explained };
+        let is_due = if is_presenting { run.is_revealed } else { run.is_explained };
         run.phase == Phase::Passed && is_due && self.pending_experiment(run).is_none()
     }
 
@@ -416,7 +418,7 @@ impl LearningState {
     /// Whether a presenter has an answer or the summary left to reveal. Only the learner answers an
     /// assigned quiz.
     pub(crate) fn can_conclude(&self) -> bool {
-        if self.is_quiz_answered() { !self.run.is_replayed } else { self.assigned_item().is_none() }
+        if self.is_quiz_answered() { !self.run.is_revealed } else { self.assigned_item().is_none() }
     }
 
     pub(crate) fn edit_learner(&mut self) -> &mut Learner {
@@ -495,6 +497,11 @@ impl Run {
     /// Whether the step's solution has been played to its end.
     pub(crate) fn has_played(&self) -> bool {
         self.played_us > 0 || self.is_played
+    }
+
+    /// Whether this is the run of "Show me", which plays by itself.
+    pub(crate) fn is_showing_solution(&self) -> bool {
+        self.shows_solution
     }
 
     pub(crate) fn is_playing_script(&self) -> bool {

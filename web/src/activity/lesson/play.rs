@@ -91,6 +91,7 @@ pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEve
             if run.is_playing() {
                 advance_player(update);
             }
+            super::slides::on_frame(update);
             // The simulation may have paused at the very moment that a goal is about.
             let pause_us = if update.state.session.frame.held { 1 } else { EVALUATION_INTERVAL_US };
             let is_due = *now_us >= run.evaluated_us + pause_us;
@@ -353,7 +354,8 @@ fn on_step_ready(update: &mut LessonUpdate<'_>) {
     let is_earlier = update.run().step_index < update.run().target;
     let shows_solution = update.run().shows_solution;
     if !is_earlier {
-        if !shows_solution && update.run().evidence.is_none() {
+        let is_own = update.learning().demo_run.is_none();
+        if is_own && update.run().evidence.is_none() {
             save_attempt(update, Attempt::forget_marked_bet);
         }
         start_assignment_clock(update);
@@ -364,7 +366,7 @@ fn on_step_ready(update: &mut LessonUpdate<'_>) {
         if shows_solution && !update.state.page.library.open {
             update.state.reduce(Event::Show(Pane::Console));
         }
-        if step.holds_time && !shows_solution && !update.env.has_queued_input {
+        if step.holds_time && is_own && !update.env.has_queued_input {
             hold::set(update, true);
         }
         // Input from during the set-up is performed next.
@@ -375,7 +377,12 @@ fn on_step_ready(update: &mut LessonUpdate<'_>) {
     if is_earlier || shows_solution {
         play_solution(update, &step, is_earlier);
     } else if let count @ 1.. = std::mem::take(&mut update.run_mut().commands_when_ready) {
-        timed::play(update, count, false);
+        update.learning_mut().has_returned = false;
+        if timed::is_open(update) {
+            timed::play(update, count, false)
+        } else {
+            play_solution(update, &step, false)
+        }
     }
 }
 

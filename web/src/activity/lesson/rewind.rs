@@ -7,14 +7,15 @@
 
 use super::play::{begin_step, restore_speed, show_step, speed_up};
 use super::sequence::Watching;
+use super::slides::Slide;
 use super::update::{LessonUpdate, record_help, record_outcome};
 use super::{Phase, Player, Run, timed};
 use crate::activity::learner::assignment::request_help;
 use crate::activity::learner::progress::StepOutcome;
 use crate::activity::update::Effect;
-use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::terminal::TerminalEvent;
+use crate::activity::workbench::{Event, Workbench};
 use crate::session::branches::{Branch, BranchEvent, SeekTarget};
 use frame::session::{Moment, RecordedInput, SessionInput};
 use frame::{CTRL_C, CTRL_D, Lesson, Micros, ToLab};
@@ -177,32 +178,41 @@ pub(super) fn go_to_previous_slide(update: &mut LessonUpdate<'_>) {
     } else {
         Moment { time_us: inputs[start].time_us, inputs: start as u32 + 1 }
     };
-    let target = SeekTarget { branch: branches.all.len(), moment, plays: false };
-    let fork = branches.fork(branches.current, moment);
-    update.state.reduce(Event::Branches(BranchEvent::Add(fork)));
-    update.push(Effect::Seek(target));
+    seek_on_fork(update, moment);
     if !shows_outcome {
         let run = Run::new(update.env.session, at, false);
         update.learning_mut().run = Run { step_index: at, is_rewinding: true, ..run };
     }
 }
 
-/// Hides the summary again, or else the quiz's last answer. Returns false if there is neither.
+/// Goes back from the summary, or within the quiz. Returns false at its first question.
 fn hide_conclusion(update: &mut LessonUpdate<'_>) -> bool {
     let learning = update.learning_mut();
     if !learning.is_at_end() || learning.answers.is_empty() {
         return false;
     }
-    std::mem::take(&mut learning.run.is_replayed)
-        || (learning.assigned_item().is_none()
-            && learning.answers.iter_mut().rev().find_map(Option::take).is_some())
+    let is_summary = std::mem::take(&mut learning.run.is_revealed);
+    let shows_answer = learning.run.presentation.slide == Slide::Conclusion && !is_summary;
+    let is_own = learning.assigned_item().is_none();
+    let Some(answer) = learning.answers.iter_mut().rfind(|it| it.is_some()).filter(|_| is_own)
+    else {
+        return is_summary;
+    };
+    answer.take_if(|_| shows_answer);
+    learning.run.presentation.slide = if shows_answer { Slide::Opening } else { Slide::Conclusion };
+    true
 }
 
-/// Shows a passed step as the presenter left it: in its view, and with its answer revealed.
-fn restore_outcome(update: &mut LessonUpdate<'_>) {
+/// Shows a passed step as the presenter left it. After a later step, that is its last slide.
+fn restore_outcome(update: &mut LessonUpdate<'_>, is_other_step: bool) {
     let run = update.run_mut();
-    (run.is_replayed, run.is_played) = (true, true);
+    run.is_played = true;
     run.evidence.get_or_insert_default();
+    if is_other_step {
+        run.show_last_slide();
+    }
+    let slide = run.presentation.slide;
+    super::slides::show(update, slide);
     if let Some(step) = update.learning().current_step() {
         update.push(Effect::Highlight(step.highlights.clone()));
     }
@@ -223,7 +233,7 @@ pub(super) fn start_solution_demo(update: &mut LessonUpdate<'_>) {
     update.state.reduce(Event::Show(Pane::Lesson));
 }
 
-/// Plays the first step's solution as "Show me" would, but as nobody's work: nothing is recorded.
+/// Opens the first step on the temporary branch of "Show me", where nothing is recorded.
 pub(super) fn start_preview(update: &mut LessonUpdate<'_>) {
     let run = &update.learning().run;
     let is_settled =
@@ -231,7 +241,8 @@ pub(super) fn start_preview(update: &mut LessonUpdate<'_>) {
     if update.learning().demo_run.is_some() {
         end_solution_demo(update);
     } else if is_settled && update.learning().assigned_item().is_none() {
-        update.learning_mut().demo_run = branch_aside(update, 0);
+        let run = branch_aside(update, 0).map(|it| Run { shows_solution: false, ..it });
+        update.learning_mut().demo_run = run;
     }
 }
 
@@ -312,8 +323,51 @@ pub(super) fn sync_after_seek(update: &mut LessonUpdate<'_>) {
     sync_step_with_log(update);
 }
 
+/// Whether the commands are lines of a solution, in its order.
+pub(super) fn is_part_of(solution: &[String], commands: &[String]) -> bool {
+    let mut wanted = solution.iter().flat_map(|it| it.lines());
+    commands.iter().flat_map(|it| it.lines()).all(|line| wanted.any(|it| it.trim() == line.trim()))
+}
+
+/// Undoes a presenter's asides after the step was passed. Returns false if there are none.
+pub(super) fn return_to_outcome(update: &mut LessonUpdate<'_>) -> bool {
+    let Some((at, time_us)) = update.learning().find_aside_after_outcome(update.state) else {
+        return false;
+    };
+    seek_on_fork(update, Moment { time_us, inputs: at as u32 });
+    true
+}
+
+impl super::LearningState {
+    /// The index and the time of the first input after the pass that is not one of the solution's.
+    pub(crate) fn find_aside_after_outcome(&self, state: &Workbench) -> Option<(usize, Micros)> {
+        let step = self.current_step().filter(|_| self.is_presented(state))?;
+        let inputs = state.session.branches.applied_inputs();
+        let is_mark = |it: &RecordedInput| {
+            matches!(it.what, SessionInput::StepBegins { .. } | SessionInput::StepPassed)
+        };
+        let passed = inputs
+            .iter()
+            .rposition(is_mark)
+            .filter(|at| inputs[*at].what == SessionInput::StepPassed)?;
+        let is_aside = |input: &RecordedInput| match &input.what {
+            SessionInput::HiddenExec { .. } => false,
+            other => other.command().is_some_and(|it| !is_part_of(&step.solution, &[it])),
+        };
+        (passed..inputs.len()).find(|at| is_aside(&inputs[*at])).map(|at| (at, inputs[at].time_us))
+    }
+}
+
+fn seek_on_fork(update: &mut LessonUpdate<'_>, moment: Moment) {
+    let branches = &update.state.session.branches;
+    let target = SeekTarget { branch: branches.all.len(), moment, plays: false };
+    let fork = branches.fork(branches.current, moment);
+    update.state.reduce(Event::Branches(BranchEvent::Add(fork)));
+    update.push(Effect::Seek(target));
+}
+
 /// The commands that were visibly entered since the last step began.
-fn commands_of_step(inputs: &[RecordedInput]) -> Vec<String> {
+pub(super) fn commands_of_step(inputs: &[RecordedInput]) -> Vec<String> {
     let start = inputs.iter().rposition(|it| matches!(it.what, SessionInput::StepBegins { .. }));
     let inputs = inputs[start.unwrap_or(inputs.len())..].iter().map(|it| &it.what);
     let visible = inputs.filter(|it| !matches!(it, SessionInput::HiddenExec { .. }));
@@ -354,9 +408,9 @@ pub(super) fn sync_step_with_log(update: &mut LessonUpdate<'_>) {
         update.state.reduce(Event::StepChanged);
         update.state.reduce(Event::KeyPrefix(prefix));
         update.push(Effect::UpdateUrl);
-        if is_passed && update.state.page.is_presenting {
-            restore_outcome(update);
-        }
+    }
+    if is_passed && update.state.page.is_presenting {
+        restore_outcome(update, is_other);
     }
 }
 

@@ -7,7 +7,7 @@ use crate::activity::screen::{Controls, Replays, Screen, Stage, Tips};
 use crate::activity::workbench::Workbench;
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::session::replay::leader;
-use crate::views::{Height, Tab, View, is_about_raft};
+use crate::views::{Height, Tab, is_about_raft};
 use draw::library::Category;
 use draw::texts;
 use frame::{Action, Block, Frame, HighlightTarget, Inline, Lesson, LessonStep, ProcessAction};
@@ -87,13 +87,33 @@ pub(crate) fn split_task<'t>(text: &'t [Block], solution: &[String]) -> (&'t [Bl
 }
 
 /// Splits an explanation after as many blocks as fit into a number of words, but not before the first.
-pub(crate) fn split_to_fit(text: &[Block], words_max: usize) -> (&[Block], &[Block]) {
+/// Code stays with the sentence that introduces it.
+pub(crate) fn split_to_fit(text: &[Block], words_max: usize) -> (Vec<Block>, Vec<Block>) {
     let mut words = 0;
     let fitting = text.iter().take_while(|block| {
         words += count_block_words(block);
         words <= words_max
     });
-    text.split_at(fitting.count().max(1).min(text.len()))
+    let is_cut =
+        |at: &usize| !matches!(text.get(*at), Some(Block::Command(_) | Block::Verbatim(_)));
+    let cut = (1..=fitting.count().max(1)).rfind(is_cut);
+    if let (None, [Block::Paragraph(first), rest @ ..]) = (cut, text)
+        && let Some((beginning, last)) = split_last_sentence(first)
+    {
+        return (vec![Block::Paragraph(beginning)], [&[Block::Paragraph(last)], rest].concat());
+    }
+    let (first, rest) = text.split_at(cut.unwrap_or(2).min(text.len()));
+    (first.into(), rest.into())
+}
+
+fn split_last_sentence(words: &[Inline]) -> Option<(Vec<Inline>, Vec<Inline>)> {
+    words.iter().enumerate().rev().find_map(|(at, part)| {
+        let Inline::Text(text) = part else { return None };
+        let ends = [". ", "\u{3002}"].map(|end| Some(text.rfind(end)? + end.len()));
+        let (before, after) = text.split_at(ends.into_iter().max()??);
+        let [before, after] = [before, after].map(|it| [Inline::Text(it.into())]);
+        Some(([&words[..at], &before].concat(), [&after, &words[at + 1..]].concat()))
+    })
 }
 
 fn count_block_words(block: &Block) -> usize {
@@ -211,11 +231,6 @@ impl LearningState {
         let mut spots = highlights(lesson);
 
         Screen {
-            layout: if is_presenting && needs_diagram(lesson) {
-                Layout::Diagram
-            } else {
-                Layout::Terminal
-            },
             has_result: is_lesson && run.phase == Phase::Passed,
             height: self.height(lesson, state),
             tabs: introduced.map(|steps| {
@@ -232,15 +247,8 @@ impl LearningState {
             }
             .filter(|_| is_lesson),
             tips: self.tips(&lesson.steps[..reached], state),
-            replays: match () {
-                // The next key shows the replay of a timed step, which would then come twice.
-                () if is_presenting && run.is_playing_script() => Replays::Skip,
-                () if is_presenting || is_watchable => Replays::Play,
-                () => Replays::Skip,
-            },
-            is_about_output: step
-                .or(lesson.steps.last())
-                .is_some_and(|it| is_about_output(it, state)),
+            // A slide has its own replay.
+            replays: if is_watchable && !is_presenting { Replays::Play } else { Replays::Skip },
             shows_values: spots.next() == Some(&HighlightTarget::Messages)
                 && spots.all(|it| !is_about_raft(it) && *it != HighlightTarget::Log),
             words: step
@@ -278,7 +286,6 @@ impl LearningState {
             lesson.steps.iter().filter(|it| it.highlights.iter().any(is_about_raft)).count();
 
         of_views.max(match state.session.has_machines() {
-            _ if state.page.is_presenting => Height::Strip,
             false if 2 * about_raft > lesson.steps.len() => Height::Tall,
             false if needs_diagram(lesson) => Height::Chart,
             _ if (0..lesson.steps.len()).any(is_explained) => Height::Chart,
@@ -377,20 +384,6 @@ impl LearningState {
     }
 }
 
-/// Whether a step highlights only the terminal, or the write log, which needs few rows.
-fn is_about_output(step: &LessonStep, state: &Workbench) -> bool {
-    // In a recorded step, a time follows the last command.
-    let is_recorded_read = matches!(&step.solution[..], [.., line, time]
-        if line.starts_with("kubectl get ") && time.starts_with("lab run "));
-    state.page.tab.is_none()
-        && match state.view() {
-            View::Writes => true,
-            View::Registry => is_recorded_read,
-            View::Members => step.highlights == [HighlightTarget::Console],
-            View::Kubernetes | View::Clients => false,
-        }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -401,7 +394,17 @@ mod tests {
         let text = ["one two three", "一二三四", "six, - seven"].map(paragraph);
         let shown = [0, 4, 5, 6, 7].map(|words_max| split_to_fit(&text, words_max).0.len());
         assert_eq!(shown, [1, 1, 2, 2, 3]);
-        assert_eq!(split_to_fit(&[], 5), (&[][..], &[][..]));
+        assert_eq!(split_to_fit(&[], 5), (vec![], vec![]));
+
+        let code = || Block::Verbatim("a b c".into());
+        let text = [paragraph("One. Two. Run this:"), code()];
+        let expected = (vec![paragraph("One. Two. ")], vec![paragraph("Run this:"), code()]);
+        assert_eq!(split_to_fit(&text, 5), expected);
+        assert_eq!(
+            split_to_fit(&[paragraph("One."), paragraph("Run this:"), code()], 5).0.len(),
+            1
+        );
+        assert_eq!(split_to_fit(&[paragraph("Run this:"), code()], 1).0.len(), 2);
     }
 
     #[test]

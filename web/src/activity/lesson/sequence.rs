@@ -18,7 +18,6 @@ use crate::views::Tab;
 use crate::widgets::player::Command;
 use frame::HighlightTarget;
 use frame::session::SessionInput;
-use std::rc::Rc;
 
 /// How often a passed step checks whether what it waits for has happened.
 const POLL_MS: u32 = 100;
@@ -108,10 +107,9 @@ pub(super) fn on_result(update: &mut LessonUpdate<'_>) {
     let is_due = learning.has_walkthrough(run) && run.watching != Watching::Over && !is_presenting;
     let is_replaying =
         update.state.session.diagram.replays.is_under_way() && update.env.shows_diagram;
-    let waits = is_presenting || (is_replaying && learning.is_about_replay(run));
+    let waits = !is_presenting && is_replaying && learning.is_about_replay(run);
     let highlights = learning.current_step().map_or(&[][..], |step| &step.highlights);
     let opens_members = has_result && highlights.contains(&HighlightTarget::Membership);
-    let check = LessonEvent::CheckOutcome(run.session, run.step_index);
 
     if opens_members {
         update.push(Effect::Highlight(vec![HighlightTarget::Membership]));
@@ -122,18 +120,14 @@ pub(super) fn on_result(update: &mut LessonUpdate<'_>) {
     }
     (run.is_explained, run.is_unfolded) = (!waits, false);
 
-    if is_presenting {
-        // A replay only starts with the frame after its command.
-        update.push(Effect::After(POLL_MS, check));
-    } else if update.onward() == Onward::Watch {
+    if update.onward() == Onward::Watch {
         update.state.reduce(Event::Replay(ReplayEvent::Stop));
         check_outcome(update, update.env.session, update.run().step_index);
     }
     keep_focus(update);
 }
 
-/// Opens an explanation that is due. While presenting, it shows the verdict once the diagram has
-/// caught up.
+/// Opens an explanation that is due.
 pub(super) fn check_outcome(update: &mut LessonUpdate<'_>, session: u64, at: usize) {
     let state = &*update.state;
     let run = update.run();
@@ -158,13 +152,6 @@ pub(super) fn check_outcome(update: &mut LessonUpdate<'_>, session: u64, at: usi
         };
     }
 
-    let diagram = &state.session.diagram;
-    let is_behind = !Rc::ptr_eq(&state.session.diagram_frame(), &diagram.shown_frame)
-        && update.env.shows_diagram
-        && !diagram.replays.is_paused();
-    if is_behind && state.page.is_presenting {
-        return update.push(again);
-    }
     update.run_mut().is_explained = run.phase == Phase::Passed;
 }
 
@@ -235,6 +222,9 @@ pub(super) fn run_experiment(update: &mut LessonUpdate<'_>) {
 
 /// A new phase removes the controls of the last one, of which one may have had the focus.
 pub(super) fn keep_focus(update: &mut LessonUpdate<'_>) {
+    if update.state.page.is_presenting {
+        return;
+    }
     let is_typing = update.onward() == Onward::Task && !update.state.has_small_screen();
     let selector =
         if is_typing { "#console-input" } else { ".lesson-onward, [data-testid=lesson-title]" };

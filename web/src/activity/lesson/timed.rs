@@ -120,7 +120,7 @@ pub(super) fn position(
 }
 
 impl LearningState {
-    /// Whether the open lesson is timed, and its step can no longer go as it was recorded.
+    /// Whether the open lesson is timed or presented, and its step can no longer go as it was written.
     pub(crate) fn has_left_script(&self, state: &Workbench) -> bool {
         let run = self.active_run();
         let is_waiting = matches!(run.phase, Phase::Open | Phase::Passed)
@@ -128,7 +128,15 @@ impl LearningState {
             && state.session.seeking.is_none()
             && self.current_step().is_some();
         let at = run.step_index + usize::from(run.phase == Phase::Passed);
-        is_waiting && self.is_on_script(state, at) == Some(false)
+        let has_aside = || {
+            let commands = super::rewind::commands_of_step(state.session.branches.applied_inputs());
+            let is_own = self.is_presented(state) && self.assigned_item().is_none();
+            is_own
+                && self
+                    .current_step()
+                    .is_some_and(|step| !super::rewind::is_part_of(&step.solution, &commands))
+        };
+        is_waiting && self.is_on_script(state, at).map_or_else(has_aside, |is_on| !is_on)
     }
 
     /// `None` unless a timed lesson is open.

@@ -5,7 +5,8 @@ use super::play::begin_step;
 use super::rewind::{adopt_solution_demo, restart_at};
 use super::screen::Lead;
 use super::sequence::{Onward, Watching};
-use super::{LearningState, Phase, Run, hold, play, progress_id, rewind, sequence, timed};
+use super::slides::Slide;
+use super::{LearningState, Phase, Run, hold, play, progress_id, rewind, sequence, slides, timed};
 use crate::activity::guide::attempt::was_offered;
 use crate::activity::learner::assignment::{record_assigned_step, request_help};
 use crate::activity::learner::progress::{Attempt, StepOutcome};
@@ -41,11 +42,12 @@ pub(crate) enum LessonEvent {
     FollowScript,
     /// Undoes what was done outside the script of a timed lesson.
     ReturnToScript,
-    /// The presenter replays the step, which reveals the answer to its prediction.
-    Replay,
+    /// The presenter goes to a slide of the passed step.
+    ShowSlide(Slide),
+    ReplayBuilt(Option<Rc<draw::Replay>>),
     /// The presenter reveals the next answer of the quiz, or else the summary.
     Conclude,
-    /// The presenter goes back by one slide.
+    /// The presenter goes back from a step's first slide, or in the quiz.
     PreviousSlide,
     /// Starts and ends "Show me".
     ShowSolution,
@@ -67,6 +69,7 @@ pub(crate) enum LessonEvent {
     LineEntered(String),
     ActionChosen(Action),
     ReleaseHold,
+    BeginPresenting,
     /// The lesson has taken over a session that is already running.
     Begin,
     /// Its session is shown again, after missing all messages.
@@ -139,19 +142,25 @@ pub(crate) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
         LessonEvent::NextStep => go_to_next_step(update),
         LessonEvent::Skip => skip_step(update),
         // If returning has not helped, the lesson's times cannot be kept at all.
-        LessonEvent::PlaySolution
-            if update.has_left_script() && !update.learning().has_returned =>
-        {
-            return_to_script(update)
+        LessonEvent::PlaySolution if must_return(update) && !update.learning().has_returned => {
+            let was_played = update.run().is_played;
+            return_to_script(update);
+            if !was_played {
+                update.run_mut().commands_when_ready = timed::ALL_COMMANDS;
+            }
         }
         LessonEvent::RunBlock(lines) => run_block(update, lines),
         LessonEvent::FollowScript => timed::request(update, 1),
         LessonEvent::ReturnToScript => return_to_script(update),
         LessonEvent::PlaySolution => {
-            record_help(update);
+            if update.learning().demo_run.is_none() {
+                record_help(update);
+            }
+            slides::set_time_manual(update, false);
             play_solution(update);
         }
-        LessonEvent::Replay => update.learning_mut().run.is_replayed = true,
+        LessonEvent::ShowSlide(slide) => slides::show(update, slide),
+        LessonEvent::ReplayBuilt(replay) => update.run_mut().presentation.replay = Some(replay),
         LessonEvent::Conclude => conclude(update),
         LessonEvent::PreviousSlide => rewind::go_to_previous_slide(update),
         LessonEvent::ShowSolution => rewind::start_solution_demo(update),
@@ -176,16 +185,25 @@ pub(crate) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
         LessonEvent::Attempt(command) => record_attempt(update, command),
         LessonEvent::LineEntered(line) => {
             timed::leave(update);
-            hold::run_line(update, &line);
+            if !slides::run_aside(update) {
+                hold::run_line(update, &line);
+            }
         }
         LessonEvent::ActionChosen(action) => {
             update.learning_mut().has_returned = false;
             if !action.is_about_time() {
                 timed::leave(update);
+                slides::run_aside(update);
+            } else if !matches!(action, Action::Speed { .. }) {
+                slides::set_time_manual(update, true);
             }
             hold::end_for(update, &action);
         }
-        LessonEvent::ReleaseHold => hold::release(update),
+        LessonEvent::ReleaseHold => {
+            hold::release(update);
+            slides::release_time(update);
+        }
+        LessonEvent::BeginPresenting => slides::set_time_manual(update, false),
         LessonEvent::Begin => play::play_setup(update),
         LessonEvent::Resume => play::resume(update),
         LessonEvent::Fail(text) => play::fail(update, text),
@@ -277,10 +295,20 @@ fn run_block(update: &mut LessonUpdate<'_>, lines: Vec<String>) {
     }
 }
 
-/// Goes to the beginning of the first step that has not been played, as it was recorded.
+/// Whether the solution would not have its outcome any more. It cannot go on from a part of itself.
+fn must_return(update: &LessonUpdate<'_>) -> bool {
+    update.has_left_script() || (!timed::is_open(update) && !update.run().attempts.is_empty())
+}
+
+/// Goes to the outcome that an aside has interrupted, or else to the beginning of the first step that has
+/// not been played.
 fn return_to_script(update: &mut LessonUpdate<'_>) {
+    if rewind::return_to_outcome(update) {
+        return;
+    }
     let run = update.run();
-    let at = run.step_index + usize::from(run.is_played);
+    let is_over = run.is_played || (run.phase == Phase::Passed && !timed::is_open(update));
+    let at = run.step_index + usize::from(is_over);
     update.learning_mut().has_returned = true;
     restart_at(update, at);
 }
@@ -366,6 +394,7 @@ fn record_attempt(update: &mut LessonUpdate<'_>, command: String) {
 }
 
 fn answer_quiz(update: &mut LessonUpdate<'_>, question: usize, option: u8) {
+    update.run_mut().presentation.slide = Slide::Conclusion;
     if let Some(answer) = update.learning_mut().answers.get_mut(question) {
         answer.get_or_insert(option);
     }
@@ -389,9 +418,13 @@ fn conclude(update: &mut LessonUpdate<'_>) {
         return;
     }
     let questions = learning.lesson.iter().flat_map(|lesson| &lesson.quiz);
+    let slide = &mut learning.run.presentation.slide;
     match questions.zip(&mut learning.answers).find(|(_, answer)| answer.is_none()) {
-        Some((question, answer)) => *answer = Some(question.correct_option),
-        None => learning.run.is_replayed = true,
+        Some(_) if *slide == Slide::Conclusion => *slide = Slide::Opening,
+        Some((question, answer)) => {
+            (*answer, *slide) = (Some(question.correct_option), Slide::Conclusion)
+        }
+        None => learning.run.is_revealed = true,
     }
 }
 

@@ -153,7 +153,7 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
                 <h2>{ &puzzle.text.title }</h2>
                 { crate::browser::language::render_fallback_note(&text_language(props)) }
                 { render_rules(puzzle, replayed.is_some()) }
-                <p hidden={is_won}>{ &puzzle.text.situation }</p>
+                <p class="puzzle-situation" hidden={is_won}>{ &puzzle.text.situation }</p>
                 <p hidden={replayed.is_some()}>
                     <b>{ say("Your goal:") }</b>
                     { " " }

@@ -134,6 +134,7 @@ impl SessionOwner for Controller {
                 visit(&self, &times_us, &*ask);
                 send(&self, ActivityEvent::Help);
             }
+            Request::Label(label) => self.change_state(|it| it.session.pressed_label = Some(label)),
             Request::KeyPicture(picture) => self.dispatch(PageEvent::KeyPicture(picture)),
             Request::Redraw => self.redraw_after_switch(),
         }

@@ -182,7 +182,7 @@ impl Editor {
 
         let count = self.draft.steps.len();
         self.draft.record(&session.branch_log(session.branches.current));
-        outcome::describe(&mut self.draft.steps, count, state);
+        outcome::describe(&mut self.draft.steps, state);
         if self.draft.steps.len() > count {
             self.undo = None;
             // A step that is open for editing stays open, unless it was the newest.

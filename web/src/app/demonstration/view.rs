@@ -5,7 +5,6 @@ use super::update::{Editor, EditorEvent, Surroundings, can_record};
 use super::{close_editor, drafts};
 use crate::activity::learner::StorageRetention;
 use crate::activity::workbench::page::PageEvent;
-use crate::activity::workbench::sights::Sight;
 use crate::app::controller::Controller;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::share::links::{lesson_url, render_length_warning};
@@ -37,17 +36,14 @@ struct Props {
 #[derive(Clone, PartialEq)]
 struct SessionFacts {
     branches: ByIdentity<Branches>,
-    sight: Sight,
     is_ready: bool,
     can_record: bool,
     retention: StorageRetention,
 }
 
 pub(crate) fn render(controller: ControllerHandle, state: &State) -> Html {
-    let frame = Rc::clone(&state.session.diagram.stable_frame);
     let session = SessionFacts {
         branches: ByIdentity(Rc::clone(&state.session.branches)),
-        sight: Sight { frame, ..state.sight(0, 0) },
         is_ready: state.session.ready
             && !state.session.is_opening
             && state.session.seeking.is_none(),

@@ -1,12 +1,27 @@
-//! The bar at the bottom of presentation mode: the current step, the keys and **Next**.
+//! The foot of a slide: the lesson and the place in it, and the quiet controls.
 
+use super::slide::Parts;
 use super::window::render_open_button;
 use super::{NextAction, advance_presentation, next_presenter_action, set_presenting};
+use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::view::format_step_position;
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
+use crate::app::controller::Controller;
+use crate::app::controller::effects::notify;
 use crate::app::controller::handle::{ControllerHandle, click_callback, render_button};
 use crate::app::state::State;
 use crate::browser::language::say;
+use gloo::events::EventListener;
+use gloo::timers::callback::Timeout;
+use std::cell::Cell;
+use std::rc::Rc;
+use wasm_bindgen::JsCast;
+use web_sys::Element;
 use yew::prelude::*;
+
+/// The controls fade this long after the pointer has last moved.
+const CONTROLS_MS: u32 = 3_000;
 
 pub(crate) fn render_present_bar(controller: &ControllerHandle, state: &State) -> Html {
     if !state.page.is_presenting {
@@ -14,47 +29,97 @@ pub(crate) fn render_present_bar(controller: &ControllerHandle, state: &State) -
     }
     let learning = &state.activities.learning;
     let lesson = learning.lesson.as_ref().filter(|_| learning.open && !state.activities.drill.open);
-    let position = lesson.map(|lesson| {
+    let place = lesson.map(|lesson| {
         let at = learning.reading.unwrap_or(learning.run_to_render().step_index);
-        let is_summary = at >= lesson.steps.len() && learning.run.is_replayed;
-        html! {
-            <>
-                <b>{ if is_summary { say("Summary") } else { format_step_position(lesson, at).into() } }</b>
-                <span lang={lesson.language.clone()}>{ &lesson.title }</span>
-                <span class="chip warn" hidden={learning.reading.is_none()}>
-                    { say("Only the text has gone back") }
-                </span>
-            </>
-        }
+        let is_summary = at >= lesson.steps.len() && learning.run.is_revealed;
+        if is_summary { say("Summary") } else { format_step_position(lesson, at).into() }
     });
-    let is_replaying = state.shows_diagram() && state.session.diagram.replays.is_paused();
-    let key = |key: &'static str, effect: AttrValue| {
-        html! { <li><kbd translate="no">{ key }</kbd>{ effect }</li> }
-    };
+    let has_board = state.shows_board(controller);
+    let has_panes = !has_board && !state.covers_panes() && state.activities.story.is_none();
+    let resume = |controller: &Rc<Controller>| notify(controller, LessonEvent::ReturnToScript);
+    let has_left_script = state.has_left_script() && learning.assigned_item().is_none();
     html! {
         <section class="present-bar" aria-label={say("Presentation")} data-testid="present-bar">
-            <p>{ position }</p>
-            if state.shows_board(controller) {
-                { render_button(controller, say("Exit"), "", "present-exit", |it| set_presenting(it, false)) }
-            } else {
-                { render_open_button(controller) }
-            }
-            <ul>
-                { key("\u{2192}", say("next")) }
-                { key("\u{2190}", say("back")) }
-                { key("Esc", say(if is_replaying { "skip" } else { "exit" })) }
-            </ul>
-            if !state.shows_board(controller) && !state.covers_panes() && state.activities.story.is_none() {
-                <button
-                    class="primary present-next"
-                    disabled={next_presenter_action(controller) == NextAction::Wait}
-                    title={say("Next (\u{2192})")}
-                    data-testid="present-next"
-                    onclick={click_callback(controller, advance_presentation)}
-                >
-                    { say("Next") }
-                </button>
-            }
+            <Listener controller={controller.clone()} />
+            <p lang={lesson.map(|it| it.language.clone())}>{ lesson.map(|it| it.title.clone()) }</p>
+            <div class="slide-controls">
+                if has_left_script {
+                    <span role="status" data-testid="lesson-off-script">
+                        { render_button(controller, say("Return to the script"), "", "lesson-script", resume) }
+                    </span>
+                }
+                if has_board || state.session.is_explaining() {
+                    { render_button(controller, say("Exit"), "", "present-exit", |it| set_presenting(it, false)) }
+                } else {
+                    { render_open_button(controller) }
+                }
+                if has_panes {
+                    <button
+                        class="primary present-next"
+                        disabled={next_presenter_action(state) == NextAction::Wait}
+                        title={say("Next (\u{2192})")}
+                        data-testid="present-next"
+                        onclick={click_callback(controller, advance_presentation)}
+                    >
+                        { say("Next") }
+                    </button>
+                }
+            </div>
+            // The picture has gone back in time.
+            <span class="chip accent" hidden={!state.session.diagram.replays.is_playing()}>{ say("Replay") }</span>
+            <span>{ place }</span>
         </section>
     }
+}
+
+#[derive(Properties, PartialEq)]
+struct Props {
+    controller: ControllerHandle,
+}
+
+/// Shows the controls for the pointer and for Tab, and the terminal for typing.
+#[component]
+fn Listener(props: &Props) -> Html {
+    let controller = Rc::clone(&props.controller);
+    use_effect_with((), move |()| {
+        let listeners = listen(controller);
+        move || drop(listeners)
+    });
+    Html::default()
+}
+
+fn listen(controller: Rc<Controller>) -> Option<[EventListener; 4]> {
+    let root = web_sys::window()?.document()?.document_element()?;
+    let timer = Rc::new(Cell::new(None::<Timeout>));
+    let reveal_on = |name: &'static str, is_wanted: fn(&web_sys::Event) -> bool| {
+        let own = root.clone();
+        let timer = Rc::clone(&timer);
+        EventListener::new(&root, name, move |event| {
+            if is_wanted(event) {
+                let own = own.clone();
+                let _ = own.set_attribute("data-pointing", "");
+                timer.set(Some(Timeout::new(CONTROLS_MS, move || {
+                    _ = own.remove_attribute("data-pointing")
+                })));
+            }
+        })
+    };
+    let _ = root.remove_attribute("data-pointing");
+
+    let typing = EventListener::new(&root, "input", move |event| {
+        let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
+        let is_console =
+            target.is_some_and(|it| it.closest(".console").is_ok_and(|it| it.is_some()));
+        if is_console && !Parts::of(&controller.state()).has_terminal {
+            controller.dispatch(Event::Show(Pane::Console));
+        }
+    });
+    Some([
+        reveal_on("pointermove", |_| true),
+        reveal_on("pointerdown", |_| true),
+        reveal_on("keydown", |event| {
+            event.dyn_ref::<KeyboardEvent>().is_some_and(|it| it.key() == "Tab")
+        }),
+        typing,
+    ])
 }

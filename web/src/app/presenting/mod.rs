@@ -1,19 +1,21 @@
-//! Presenter mode: the same page, larger and with fewer controls, for a projector.
+//! Presenting: the page as slides, each with one sentence and one picture, question or output.
 //!
-//! A presentation remote has two keys. "Next" follows a classroom demonstration: after the class
-//! has made its prediction, it runs the step's commands, reveals the answer, walks through the steps
-//! of the view's player, and moves to the lesson's next step. At the end it answers the quiz and shows
-//! the summary. "Back" walks the same way in reverse.
+//! A remote has two keys, which move by one slide. [`crate::activity::lesson::slides`] lists those of a
+//! lesson's step. Without a lesson, they move through the replay of the last command.
 
 pub(crate) mod bar;
+pub(crate) mod slide;
 pub(crate) mod window;
 
 use super::controller::Controller;
 use super::controller::effects::notify;
 use super::controller::replay::repeat_replay;
+use super::state::State;
+use crate::activity::lesson::slides::Slide;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{Phase, timed};
 use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::dom::focus_diagram;
 use crate::browser::storage::Stores;
@@ -30,8 +32,10 @@ use std::rc::Rc;
 pub(crate) enum NextAction {
     /// Play the step's solution visibly.
     PlaySolution,
-    /// Reveal the answer to the step's question, and replay its effects step by step.
-    Reveal,
+    /// Show the passed step's next slide.
+    Slide(Slide),
+    /// Undo an aside after the step's outcome.
+    Return,
     /// Outside a lesson: replay the last command.
     Replay,
     Step,
@@ -66,19 +70,30 @@ pub(crate) fn restore_presentation(controller: &Rc<Controller>) {
 }
 
 pub(crate) fn set_presenting(controller: &Rc<Controller>, on: bool) {
+    if !on {
+        notify(controller, LessonEvent::ReleaseHold);
+    }
     controller.dispatch(PageEvent::Present(on));
+    notify(controller, LessonEvent::BeginPresenting);
+    put_terminal_away(controller);
     // The remote's keys only work outside the console's input field.
     focus_diagram(None);
 }
 
-pub(crate) fn next_presenter_action(controller: &Controller) -> NextAction {
-    let state = controller.state();
+fn put_terminal_away(controller: &Rc<Controller>) {
+    if !controller.state().has_small_screen() {
+        controller.dispatch(Event::Show(Pane::Cluster));
+    }
+}
+
+pub(crate) fn next_presenter_action(state: &State) -> NextAction {
     let learning = &state.activities.learning;
     let run = learning.active_run();
     let has_replay = state.shows_diagram() && state.session.diagram.replays.last.is_some();
-    let has_question = learning.current_step().is_some_and(|step| step.prediction.is_some());
-    // A timed step that was interrupted begins again.
-    let can_play = !run.has_played() || learning.lesson.as_deref().is_some_and(timed::is_timed);
+    // A step that was interrupted begins again.
+    let can_play = !run.has_played()
+        || state.has_left_script()
+        || learning.lesson.as_deref().is_some_and(timed::is_timed);
     match run.phase {
         _ if state.session.seeking.is_some() => NextAction::Wait,
         _ if learning.open && learning.reading.is_some() => NextAction::Step,
@@ -94,55 +109,59 @@ pub(crate) fn next_presenter_action(controller: &Controller) -> NextAction {
                 false => NextAction::Nothing,
             }
         }
-        _ if run.is_playing() || learning.demo_run.is_some() => NextAction::Wait,
+        _ if run.is_playing() || run.step_index < run.target || run.is_showing_solution() => {
+            NextAction::Wait
+        }
         Phase::Open if can_play && learning.allows_help() => NextAction::PlaySolution,
-        Phase::Passed if (has_replay || has_question) && !run.is_replayed => NextAction::Reveal,
-        Phase::Passed => NextAction::Step,
+        Phase::Passed if !learning.is_presented(state) => NextAction::Step,
+        Phase::Passed if learning.find_aside_after_outcome(state).is_some() => NextAction::Return,
+        Phase::Passed if run.presentation.replay.is_some() => {
+            learning.neighbouring_slide(state, 1).map_or(NextAction::Step, NextAction::Slide)
+        }
         _ => NextAction::Wait,
     }
 }
 
+/// Whether the keys go to the visible player first. The diagram's belongs to a lesson's slides.
+fn has_own_player(state: &State) -> bool {
+    let learning = &state.activities.learning;
+    !learning.is_presented(state) || !matches!(learning.slide(state), Slide::Replay(_))
+}
+
 /// Handles the "next" key.
 pub(crate) fn advance_presentation(controller: &Rc<Controller>) {
-    let next = next_presenter_action(controller);
+    let next = next_presenter_action(&controller.state());
     let state = controller.state().clone();
-    if next == NextAction::Step && state.activities.learning.reading.is_some() {
-        return perform_next_action(controller);
-    }
-
-    // Revealing repeats the replay that has started by itself, so its steps would come twice.
-    let repeats_replay = next == NextAction::Reveal && state.session.diagram.replays.is_playing();
-    if !repeats_replay && player::press(Command::Next) {
+    let learning = &state.activities.learning;
+    put_terminal_away(controller);
+    let has_steps =
+        has_own_player(&state) && !matches!(next, NextAction::Return | NextAction::PlaySolution);
+    if (has_steps || state.session.is_explaining()) && player::press(Command::Next) {
         return;
     }
     if state.session.is_explaining() {
         return controller.dispatch(Event::CloseExplanation);
     }
-
-    let comes_first = state.activities.learning.is_at_end()
-        || state.screen().is_about_output
-        || matches!(next, NextAction::Wait | NextAction::PlaySolution | NextAction::Reveal);
-    if comes_first || !player::start() {
-        perform_next_action(controller);
+    if !learning.is_presented(&state) && player::start() {
+        return;
     }
-}
 
-/// Goes on without the player's remaining steps.
-fn perform_next_action(controller: &Rc<Controller>) {
-    let reading = controller.state().activities.learning.reading;
-    match next_presenter_action(controller) {
+    if next != NextAction::Wait && has_own_player(&state) {
+        player::press(Command::Close);
+    }
+    match next {
         NextAction::PlaySolution => notify(controller, LessonEvent::PlaySolution),
-        NextAction::Reveal => {
-            notify(controller, LessonEvent::Replay);
-            repeat_replay(controller);
-        }
+        NextAction::Slide(slide) => show_slide(controller, slide, 1),
+        NextAction::Return => notify(controller, LessonEvent::ReturnToScript),
         NextAction::Replay => repeat_replay(controller),
         NextAction::Conclude => notify(controller, LessonEvent::Conclude),
+        NextAction::Step if learning.is_showing_solution() => {
+            notify(controller, LessonEvent::PreviewNextStep)
+        }
         NextAction::Step => {
-            player::press(Command::Close);
             notify(
                 controller,
-                reading.map_or(LessonEvent::NextStep, |at| LessonEvent::Read(at + 1)),
+                learning.reading.map_or(LessonEvent::NextStep, |at| LessonEvent::Read(at + 1)),
             );
         }
         NextAction::Message => {
@@ -152,16 +171,40 @@ fn perform_next_action(controller: &Rc<Controller>) {
     }
 }
 
+/// A view that has no player is passed over, in the direction of `offset`.
+fn show_slide(controller: &Rc<Controller>, slide: Slide, offset: isize) {
+    notify(controller, LessonEvent::ShowSlide(slide));
+    let has_begun = || if offset > 0 { player::start() } else { player::start_at_end() };
+    if slide == Slide::Player && !has_begun() {
+        let state = controller.state().clone();
+        let next = state.activities.learning.neighbouring_slide(&state, offset);
+        next.into_iter().for_each(|it| notify(controller, LessonEvent::ShowSlide(it)));
+    }
+}
+
 /// Handles the "back" key.
 pub(crate) fn rewind_presentation(controller: &Rc<Controller>) {
-    let is_replaying = controller.state().session.diagram.replays.is_playing();
-    if player::press(Command::Back) || (!is_replaying && player::press(Command::Close)) {
+    let next = next_presenter_action(&controller.state());
+    let state = controller.state().clone();
+    let learning = &state.activities.learning;
+    put_terminal_away(controller);
+    if has_own_player(&state) && player::press(Command::Back) {
         return;
     }
-    let state = controller.state().clone();
-    if !is_replaying && state.shows_diagram() && state.session.diagram.replays.last.is_some() {
-        controller.dispatch(Event::Replay(ReplayEvent::Step(-1)));
-    } else {
-        notify(controller, LessonEvent::PreviousSlide);
+    let has_closed = has_own_player(&state) && player::press(Command::Close);
+
+    let replays = &state.session.diagram.replays;
+    let is_passed = learning.active_run().phase == Phase::Passed;
+    match learning.neighbouring_slide(&state, -1).filter(|_| is_passed) {
+        _ if has_closed && learning.slide(&state) != Slide::Player => {}
+        _ if !learning.is_presented(&state) => {
+            if !replays.is_playing() && state.shows_diagram() && replays.last.is_some() {
+                controller.dispatch(Event::Replay(ReplayEvent::Step(-1)));
+            }
+        }
+        _ if next == NextAction::Return => notify(controller, LessonEvent::ReturnToScript),
+        _ if next == NextAction::Wait && is_passed => {}
+        Some(slide) => show_slide(controller, slide, -1),
+        None => notify(controller, LessonEvent::PreviousSlide),
     }
 }

@@ -5,6 +5,7 @@
 
 use super::{NextAction, advance_presentation, next_presenter_action};
 use crate::activity::lesson::LearningState;
+use crate::activity::lesson::slides::Slide;
 use crate::activity::lesson::view::format_step_position;
 use crate::activity::lesson::view::prose::{render_blocks, render_inlines};
 use crate::activity::workbench::page::PageEvent;
@@ -129,7 +130,7 @@ fn listen(controller: &Rc<Controller>, window: &Window) -> Option<[EventListener
     let click = EventListener::new(window, "click", move |event| {
         let target = event.target().map(JsCast::unchecked_into::<Element>);
         match target.and_then(|it| it.get_attribute("data-testid")).as_deref() {
-            Some("presenter-next") => crate::app::presenting::perform_next_action(&clicked),
+            Some("presenter-next") => advance_presentation(&clicked),
             Some("presenter-replay") => repeat_replay(&clicked),
             _ => {}
         }
@@ -158,7 +159,7 @@ fn listen(controller: &Rc<Controller>, window: &Window) -> Option<[EventListener
 }
 
 pub(crate) fn render(controller: ControllerHandle, state: &State) -> Html {
-    let next = next_presenter_action(&controller);
+    let next = next_presenter_action(&controller.state());
     html! { <PresenterWindow {controller} learning={state.activities.learning.clone()} {next} /> }
 }
 
@@ -186,7 +187,9 @@ fn render_page(props: &Props) -> Html {
     let lesson = learning.shown_lesson();
     let effect = say(match props.next {
         NextAction::PlaySolution => "Next: run the solution",
-        NextAction::Reveal | NextAction::Replay => "Next: reveal and replay",
+        NextAction::Slide(Slide::Conclusion) => "Next: show the conclusion",
+        NextAction::Slide(_) | NextAction::Replay => "Next slide",
+        NextAction::Return => "Next: return to the script",
         NextAction::Step => "Next: go to the next step",
         NextAction::Message => "Next: deliver one message",
         NextAction::Conclude | NextAction::Wait | NextAction::Nothing => "Next",
@@ -261,6 +264,7 @@ fn render_step(controller: &ControllerHandle, lesson: &Lesson, at: usize) -> Htm
             </div>
         };
     };
+    let notes = [&step.text, &step.notes, &step.after];
     let upcoming = match lesson.steps.get(at + 1) {
         Some(next) => {
             html! {
@@ -283,11 +287,7 @@ fn render_step(controller: &ControllerHandle, lesson: &Lesson, at: usize) -> Htm
                     <h2>{ say("Current step") }</h2>
                     <h3 {lang} data-testid="presenter-title">{ &step.title }</h3>
                     <div class="presenter-notes" data-testid="presenter-notes">
-                        { render_blocks(
-                            &controller.activity(),
-                            lang,
-                            if step.notes.is_empty() { &step.after } else { &step.notes },
-                        ) }
+                        { for notes.map(|it| render_blocks(&controller.activity(), lang, it)) }
                     </div>
                 </section>
                 <section hidden={step.prediction.is_none()}>

@@ -168,15 +168,13 @@ mod tests {
     #[test]
     fn a_lesson_has_the_stage_above_the_terminal_and_raft_gets_more_of_the_height() {
         assert_eq!(layout(&State::new(crate::session::params::parse(""))), Layout::Diagram);
-        for (spots, height, presented) in [
-            ([Console, Leader], Height::Tall, Layout::Diagram),
-            ([Messages, Log], Height::Chart, Layout::Diagram),
-            ([Console, Log], Height::Strip, Layout::Terminal),
+        for (spots, height) in [
+            ([Console, Leader], Height::Tall),
+            ([Messages, Log], Height::Chart),
+            ([Console, Log], Height::Strip),
         ] {
-            let mut state = state_in_lesson(&spots);
+            let state = state_in_lesson(&spots);
             assert_eq!((layout(&state), state.screen().height), (Layout::Terminal, height));
-            state.reduce(PageEvent::Present(true));
-            assert_eq!(layout(&state), presented);
         }
         let mut params = crate::session::params::parse("");
         params.options.machines.push(MachineOptions::default());

@@ -8,7 +8,6 @@ use crate::activity::workbench::Event;
 use crate::activity::workbench::page::PageEvent;
 use crate::app::demonstration::drafts::{OPEN_KEY, load_all, words};
 use crate::app::demonstration::update::{Editor, EditorEvent, StepEdit, Surroundings};
-use crate::app::slides::{Need, step_need};
 use crate::views::Tab;
 use frame::session::LineResult;
 use frame::{FromLab, session};
@@ -37,7 +36,7 @@ fn titles(editor: &Editor) -> Vec<String> {
 }
 
 #[test]
-fn earlier_and_later_commands_become_steps_with_the_views_that_showed_them() {
+fn earlier_and_later_commands_become_steps_with_the_views_in_which_they_were_entered() {
     let mut page = Page::new();
     page.wait();
     run(&mut page, "put a");
@@ -52,7 +51,7 @@ fn earlier_and_later_commands_become_steps_with_the_views_that_showed_them() {
     edit(&mut editor, &page, [EditorEvent::Follow]);
     assert_eq!(titles(&editor), ["put a", "Mine", "put c"]);
     let views = Vec::from_iter(editor.draft.steps.iter().map(|it| it.view));
-    assert_eq!(views, [View::Keys, View::Log, View::Cluster]);
+    assert_eq!(views, [View::Cluster, View::Keys, View::Log]);
 }
 
 #[test]
@@ -165,7 +164,11 @@ fn the_teacher_leaves_the_script_and_the_next_key_returns_to_it() {
         talk(&mut page, 9);
         assert!(!page.state.has_left_script());
         assert!(page.terminal().contains(&"put a") && !page.terminal().contains(&"get other"));
-        assert_eq!(page.terminal().contains(&"get b"), !leaves_before_step);
+        assert!(page.terminal().contains(&"get b"));
+        if leaves_before_step {
+            assert_eq!(page.run().phase, Phase::Passed, "one press returns and plays");
+            page.send(NextStep);
+        }
         (page.run().step_index..3).for_each(|_| play_step(&mut page, 0));
         assert_eq!(commands(&page), script());
     }
@@ -272,21 +275,7 @@ fn the_explanation_of_a_learners_own_fault_waits_for_the_election_but_not_for_ev
 }
 
 #[test]
-fn a_headline_as_a_title_does_not_answer_the_steps_question() {
-    let mut page = Page::new();
-    page.wait();
-    run(&mut page, "lab kill m1");
-    let mut editor = Editor::open(&around(&page));
-    editor.draft.steps[0].title = "No quorum".into();
-    page.stores.write(&editor.key, &editor.draft.to_text());
-    edit(&mut editor, &page, [EditorEvent::Select(0)]);
-    assert_eq!(titles(&editor), ["No quorum"]);
-    edit(&mut editor, &page, [EditorEvent::Step(0, StepEdit::HasQuestion(true))]);
-    assert_eq!(titles(&editor), ["Kill m1"]);
-}
-
-#[test]
-fn a_title_names_the_action_if_the_headline_stays_the_same() {
+fn a_title_names_the_action() {
     let mut page = Page::new();
     page.wait();
     ["lab kill m1", "lab heal", "put a"].into_iter().for_each(|line| run(&mut page, line));
@@ -298,10 +287,12 @@ fn the_slides_of_a_timed_lesson_are_played_without_a_trace_in_the_progress() {
     let mut page = present(0);
     let before = Progress::load(&page.stores);
     for (at, event) in [Preview, PreviewNextStep].into_iter().enumerate() {
-        assert_eq!(step_need(&page.state, at), Need::Time);
         page.send(event);
         talk(&mut page, 3);
-        assert_eq!(step_need(&page.state, at), Need::Nothing);
+        page.send(PlaySolution);
+        talk(&mut page, 3);
+        let run = page.state.activities.learning.active_run();
+        assert_eq!((run.step_index, &run.phase), (at, &Phase::Passed));
     }
 
     page.send(EndSolution);

@@ -3,10 +3,11 @@
 use super::page::{Page, STEPS};
 use crate::activity::learner::progress::Progress;
 use crate::activity::lesson::Phase;
+use crate::activity::lesson::slides::Slide;
 use crate::activity::lesson::update::LessonEvent::*;
 use crate::activity::lesson::view::format_step_position;
 use crate::activity::workbench::page::PageEvent;
-use crate::app::slides::{Need, step_need};
+use crate::app::presenting::{NextAction, next_presenter_action};
 use frame::Lesson;
 
 fn presented() -> Page {
@@ -29,10 +30,13 @@ fn slides_wait_for_each_whole_solution_and_leave_the_learners_work_as_it_was() {
 
     for at in 0..STEPS.len() {
         page.send(if at == 0 { Preview } else { PreviewNextStep });
-        assert_eq!(step_need(&page.state, at), Need::Time);
         page.wait();
-        assert_eq!(step_need(&page.state, at), Need::Nothing);
-        assert_eq!(step_need(&page.state, at + 1), Need::Time);
+        assert_eq!(next_presenter_action(&page.state), NextAction::PlaySolution);
+        page.send(PlaySolution);
+        assert_eq!(next_presenter_action(&page.state), NextAction::Wait);
+        page.wait();
+        let run = page.learning().active_run();
+        assert_eq!((run.step_index, &run.phase), (at, &Phase::Passed));
     }
     page.send(EndSolution);
     page.wait();
@@ -51,11 +55,11 @@ fn a_presenter_reveals_each_answer_and_then_the_summary_without_earning_a_score(
     }
 
     let progress = page.learning().learner.progress.clone();
-    for expected in [(1, true), (2, true), (2, false)] {
+    for expected in [(1, true), (1, true), (2, true), (2, false)] {
         page.send(Conclude);
         assert_eq!((page.learning().right_answers(), page.learning().can_conclude()), expected);
     }
-    for expected in [(2, true), (1, true), (0, true)] {
+    for expected in [(2, true), (1, true), (1, true), (0, true)] {
         page.send(PreviousSlide);
         assert_eq!((page.learning().right_answers(), page.learning().can_conclude()), expected);
     }
@@ -85,7 +89,8 @@ fn going_back_shows_each_slide_with_its_cluster_and_the_lesson_plays_again() {
             for _ in STEPS {
                 slides.push(slide(&mut page));
                 page.send(PlaySolution);
-                page.send(Replay);
+                (0..4).for_each(|_| page.wait());
+                page.send(ShowSlide(Slide::Conclusion));
                 slides.push(slide(&mut page));
                 page.send(NextStep);
             }

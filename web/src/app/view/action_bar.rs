@@ -148,10 +148,10 @@ fn render_action_button(
     };
     let onclick = action.map(|action| props.controller.action_callback::<MouseEvent>(action));
     html! {
-            <button {key} {class} {disabled} title={say(title)} data-testid={key} {onclick}>
-    { label }
-            </button>
-        }
+        <button {key} {class} {disabled} title={say(title)} data-testid={key} {onclick}>
+            { label }
+        </button>
+    }
 }
 
 /// A partition that puts the leader in the largest possible minority.

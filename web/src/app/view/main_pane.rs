@@ -48,91 +48,97 @@ pub(crate) fn render_main_pane(
         .filter(|_| state.shows_diagram())
         .unwrap_or_default();
     html! {
-            <section
-                class="pane cluster"
-                aria-label={say("Cluster")}
-                data-testid="stage"
-                data-share={share.map(Share::as_str)}
-                data-own-headline={state.has_own_headline().to_string()}
-            >
-                <Tabs
-                    controller={controller.clone()}
-                    views={state.available_views()}
-                    view={state.view()}
-                    is_view_covered={share == Some(Share::All) || state.stage() == Stage::Controls}
-                    registry_offer={state.offers_registry().then(|| state.shows_registry_offer())}
-                    tab={state.page.tab}
-                    main_tabs={state.main_tabs(screen)}
-                    names={controls.names.clone()}
-                    is_simple={state.page.is_simple}
-                    layout={state.layout(screen)}
-                    is_maximised={state.maximised == Some(Pane::Cluster)}
-                    is_presenting={state.page.is_presenting}
-                />
-                <div class="stage-head bar">
-                    if is_about_kubernetes {
-                        { render_lazy(controller, state, LazyComponent::KubernetesHeadline) }
-                    } else {
-                        <Headline
-                            session={controller.session()}
-                            frame={drawn}
-                            {started}
-                            is_setting_up={state.session.is_setting_up_scene()}
-                            alarms={state.session.reports.alarms.clone()}
-                            hides_term={screen.shows_values}
-                            needs_gauge={controls.needs_quorum}
-                            caption={caption.clone()}
-                        />
-                    }
-                </div>
-                <div class="stage-body">
-                    { render_views(controller, state, screen) }
-                    { render_detail_tabs(controller, state) }
-                    if share.is_some_and(|it| it != Share::All) {
-                        <Splitter
-                            key="tabs"
-                            controller={controller.clone()}
-                            edge={SplitterId::Tabs}
-                            panes={state.page.settings.panes}
-                        />
-                    }
-                </div>
-                <div class="stage-actions bar">
-                    <div class="note-slot">
-                        {
-                            for (state.shows_diagram() && state.session.diagram.selected.is_none())
-                                .then(|| render_note(&controller.session(), &caption, frame))
-                        }
-                    </div>
-                    <ActionBar
-                        controller={controller.clone()}
-                        frame={facts.clone()}
-                        is_attached={state.session.params.is_attached}
-                        selected={state.session.diagram.selected.clone()}
-                        has_replay={state.session.diagram.replays.can_repeat()}
-                        heartbeats={!state.page.hides_heartbeats}
-                        keepalives={state.page.keepalives}
-                        is_simple={state.page.is_simple}
-                        is_guided={state.activities.learning.is_guiding()}
-                        controls={controls.clone()}
-                    />
-                </div>
-                { render_lazy(controller, state, LazyComponent::Comparison) }
-                if state.session.params.is_attached {
-                    { render_lazy(controller, state, LazyComponent::Blackholes) }
-                } else {
-                    <TimeControls
-                        controller={controller.clone()}
-                        is_paused={frame.held}
-                        is_needed={needs_time}
-    needs_steps={controls.names("Step")}
-                        speed={frame.speed}
-                        branch_controls={render_lazy(controller, state, LazyComponent::BranchControls)}
-                    />
-                    { render_timeline_row(controller, state, needs_time) }
+        <section
+            class="pane cluster"
+            aria-label={say("Cluster")}
+            data-testid="stage"
+            data-share={share.map(Share::as_str)}
+            data-own-headline={state.has_own_headline().to_string()}
+        >
+            <Tabs
+                controller={controller.clone()}
+                views={state.available_views()}
+                view={state.view()}
+                is_view_covered={share == Some(Share::All) || state.stage() == Stage::Controls}
+                registry_offer={state.offers_registry().then(|| state.shows_registry_offer())}
+                tab={state.page.tab}
+                main_tabs={state.main_tabs(screen)}
+                names={controls.names.clone()}
+                is_simple={state.page.is_simple}
+                layout={state.layout(screen)}
+                is_maximised={state.maximised == Some(Pane::Cluster)}
+                is_presenting={state.page.is_presenting}
+            />
+            <div class="stage-head bar">
+                if state.page.is_presenting {
+                    { render_lazy(controller, state, LazyComponent::SlideTitle) }
                 }
-            </section>
-        }
+                if is_about_kubernetes {
+                    { render_lazy(controller, state, LazyComponent::KubernetesHeadline) }
+                } else {
+                    <Headline
+                        session={controller.session()}
+                        frame={drawn}
+                        {started}
+                        is_setting_up={state.session.is_setting_up_scene()}
+                        alarms={state.session.reports.alarms.clone()}
+                        hides_term={screen.shows_values}
+                        needs_gauge={controls.needs_quorum}
+                        caption={caption.clone()}
+                    />
+                }
+            </div>
+            <div class="stage-body">
+                { render_views(controller, state, screen) }
+                { render_detail_tabs(controller, state) }
+                if share.is_some_and(|it| it != Share::All) {
+                    <Splitter
+                        key="tabs"
+                        controller={controller.clone()}
+                        edge={SplitterId::Tabs}
+                        panes={state.page.settings.panes}
+                    />
+                }
+            </div>
+            if state.page.is_presenting {
+                { render_lazy(controller, state, LazyComponent::SlideOutput) }
+            }
+            <div class="stage-actions bar">
+                <div class="note-slot">
+                    {
+                        for (state.shows_diagram() && state.session.diagram.selected.is_none())
+                            .then(|| render_note(&controller.session(), &caption, frame))
+                    }
+                </div>
+                <ActionBar
+                    controller={controller.clone()}
+                    frame={facts.clone()}
+                    is_attached={state.session.params.is_attached}
+                    selected={state.session.diagram.selected.clone()}
+                    has_replay={state.session.diagram.replays.can_repeat()}
+                    heartbeats={!state.page.hides_heartbeats}
+                    keepalives={state.page.keepalives}
+                    is_simple={state.page.is_simple}
+                    is_guided={state.activities.learning.is_guiding()}
+                    controls={controls.clone()}
+                />
+            </div>
+            { render_lazy(controller, state, LazyComponent::Comparison) }
+            if state.session.params.is_attached {
+                { render_lazy(controller, state, LazyComponent::Blackholes) }
+            } else {
+                <TimeControls
+                    controller={controller.clone()}
+                    is_paused={frame.held}
+                    is_needed={needs_time}
+                    needs_steps={controls.names("Step")}
+                    speed={frame.speed}
+                    branch_controls={render_lazy(controller, state, LazyComponent::BranchControls)}
+                />
+                { render_timeline_row(controller, state, needs_time) }
+            }
+        </section>
+    }
 }
 
 /// The views. Hidden ones stay in the document, because programs read their attributes.
@@ -147,41 +153,43 @@ fn render_views(controller: &ControllerHandle, state: &State, screen: &Screen) -
         state.session.diagram_frame()
     };
     let needs_logs = screen.controls.needs_logs || state.session.diagram.replays.is_about_logs();
-    let hides_logs = state.page.tab == Some(Tab::Log) || (screen.controls.is_calm && !needs_logs);
+    let is_lesson_slide = state.activities.learning.is_presented(state);
+    let hides_logs = state.page.tab == Some(Tab::Log)
+        || ((screen.controls.is_calm || is_lesson_slide) && !needs_logs);
     html! {
-            <div class="views">
-                if !state.available_views().is_empty() {
-                    <div key="registry" class="view" hidden={!view.shows_kubernetes_data()}>
-                        { render_lazy(controller, state, LazyComponent::Registry) }
-                    </div>
-                }
-                if view == View::Kubernetes {
-                    <div key="kubernetes" class="view">
-                        { render_lazy(controller, state, LazyComponent::Kubernetes) }
-                    </div>
-                }
-                if state.shows_registry_offer() {
-                    <div key="offer" class="view">{ render_lazy(controller, state, LazyComponent::RegistryOffer) }</div>
-                }
-                <div key="members" class="view" hidden={view != View::Members || state.shows_registry_offer()}>
-                    <ClusterDiagram
-                        session={controller.session()}
-                        frame={drawn}
-                        current_frame={state.session.diagram.stable_frame.clone()}
-                        highlights={state.session.diagram.replays.highlights().filter(|_| !is_hidden)}
-                        kubernetes={state.session.params.options.kubernetes}
-                        draw={Draw(attached.map_or(draw::draw, |code| code.draw_attached))}
-                        started={state.session.started}
-                        shows_values={screen.shows_values}
-    {hides_logs}
-    selected={state.session.diagram.selected.clone()}
-                        keepalives={state.page.keepalives}
-                        hides_heartbeats={state.page.hides_heartbeats}
-                        still={state.should_skip_animation()}
-                    />
+        <div class="views">
+            if !state.available_views().is_empty() {
+                <div key="registry" class="view" hidden={!view.shows_kubernetes_data()}>
+                    { render_lazy(controller, state, LazyComponent::Registry) }
                 </div>
+            }
+            if view == View::Kubernetes {
+                <div key="kubernetes" class="view">
+                    { render_lazy(controller, state, LazyComponent::Kubernetes) }
+                </div>
+            }
+            if state.shows_registry_offer() {
+                <div key="offer" class="view">{ render_lazy(controller, state, LazyComponent::RegistryOffer) }</div>
+            }
+            <div key="members" class="view" hidden={view != View::Members || state.shows_registry_offer()}>
+                <ClusterDiagram
+                    session={controller.session()}
+                    frame={drawn}
+                    current_frame={state.session.diagram.stable_frame.clone()}
+                    highlights={state.session.diagram.replays.highlights().filter(|_| !is_hidden)}
+                    kubernetes={state.session.params.options.kubernetes}
+                    draw={Draw(attached.map_or(draw::draw, |code| code.draw_attached))}
+                    started={state.session.started}
+                    shows_values={screen.shows_values}
+                    {hides_logs}
+                    selected={state.session.diagram.selected.clone()}
+                    keepalives={state.page.keepalives}
+                    hides_heartbeats={state.page.hides_heartbeats}
+                    still={state.should_skip_animation()}
+                />
             </div>
-        }
+        </div>
+    }
 }
 
 fn render_detail_tabs(controller: &ControllerHandle, state: &State) -> Html {

@@ -37,7 +37,7 @@ use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::say;
 use crate::terminal::view::ConsolePane;
 use crate::views::{Height, Tab, View};
-use crate::widgets::size::{Viewport, window_size};
+use crate::widgets::size::{Viewport, set_slide_scale, slide_scale, window_size};
 use banner::Banner;
 use gloo::events::EventListener;
 use header::{Header, render_violations};
@@ -55,8 +55,9 @@ pub(crate) struct AppProps {
 
 /// Returns the reference for the grid's element. The CSP forbids inline styles but allows the CSSOM.
 #[hook]
-fn use_grid(grid: &Grid, diagram_percent: u8) -> NodeRef {
+fn use_grid(grid: &Grid, diagram_percent: u8, scale: f64) -> NodeRef {
     let main = use_node_ref();
+    use_effect_with(scale, |scale| set_slide_scale(*scale));
     use_effect_with(
         (main.clone(), grid.template(), diagram_percent),
         |(main, template, percent)| {
@@ -98,8 +99,7 @@ fn layout_needs(state: &State, screen: &Screen) -> Needs {
         layout: state.layout(screen),
         sizes: state.page.settings.panes,
         stage,
-        height: if state.page.is_presenting { view_height } else { tallest },
-        tallest,
+        height: tallest,
         lanes: if lanes > 1 || state.session.is_in_the_past() { lanes } else { 0 },
         maximised: state.maximised,
         pane: state.page.pane,
@@ -107,7 +107,6 @@ fn layout_needs(state: &State, screen: &Screen) -> Needs {
         is_presenting: state.page.is_presenting,
         is_editing: state.edited_file().is_some(),
         has_words: has_words(state, screen),
-        is_about_output: screen.is_about_output,
         has_result: screen.has_result,
         has_walkthrough: state.session.diagram.walkthrough.is_some(),
         is_front_page: state.page.is_simple
@@ -164,12 +163,14 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let needs = layout_needs(&state, &screen);
     let Needs { layout, sizes: panes, .. } = needs;
     let grid = arrange(&needs);
-    let main = use_grid(&grid, panes.tabs);
+    let is_slide = needs.is_presenting && Viewport::of(needs.window) == Viewport::Large;
+    let slide = is_slide.then(|| crate::app::presenting::slide::Parts::of(&state));
+    let main = use_grid(&grid, panes.tabs, if is_slide { slide_scale(needs.window) } else { 1.0 });
     let is_guide_resizable =
-        grid.shows(Slot::Guide) && Viewport::of(needs.window) == Viewport::Large;
+        grid.shows(Slot::Guide) && Viewport::of(needs.window) == Viewport::Large && !is_slide;
 
     // An explanation's picture takes the place of the cluster.
-    let is_guided = needs.has_walkthrough && needs.stage == StageContent::Explanation;
+    let is_guided = (needs.has_walkthrough || is_slide) && needs.stage == StageContent::Explanation;
     let has_picture = grid.shows(Slot::Steps) || (is_guided && grid.shows(Slot::Stage));
 
     let console = console_props(controller, &state, &screen.controls);
@@ -190,120 +191,120 @@ pub(crate) fn App(props: &AppProps) -> Html {
         () => "task",
     };
     html! {
-            <div
-                class="page"
-                data-layout={layout.as_str()}
-                data-tall-lesson={(needs.tallest >= Height::Tall).to_string()}
-                data-tall={(needs.height >= crate::views::Height::Tall).to_string()}
-                data-primary={primary_owner(&state, &screen, &needs, &grid)}
-                data-maximised={state.maximised.map(Pane::as_str)}
-                data-pane={state.page.pane.as_str()}
-                data-drilling={state.activities.drill.open.to_string()}
-                data-stage={state.stage().as_str()}
-                data-hides-answer={state.activities.drill.hides_answer().to_string()}
-                data-comparing={state.session.timeline.comparison.is_some().to_string()}
-                data-explaining={state.session.is_explaining().to_string()}
-                data-walkthrough={needs.has_walkthrough.then_some("")}
-                data-explains={state.offers_explanations().to_string()}
-                data-lanes={state.lane_count().to_string()}
-                data-presenting={state.page.is_presenting.to_string()}
-                data-learning={needs.has_guide.to_string()}
-                data-guided={learning.is_guiding().then_some(guided)}
-                data-library={state.covers_panes().to_string()}
-                data-story={state.activities.story.is_some().to_string()}
-                data-board={state.shows_board(controller).to_string()}
-                data-view={if state.page.is_simple { "simple" } else { "full" }}
-                data-welcome={needs.is_front_page.to_string()}
-                data-faults={(!screen.controls.hides_faults).to_string()}
-                data-calm={(screen.controls.is_calm && !state.covers_panes()).then_some("")}
-                data-revealed={state.page.reveals_controls.then_some("")}
-                data-replay={state.session.diagram.replays.stage().filter(|_| state.shows_diagram())}
-                data-spots={state.activities.learning.highlight_tokens()}
-            >
-                <button class="unseen skip" onclick={click_callback(controller, focus_console)}>
-                    { say("Skip to the terminal") }
-                </button>
-                <Header
-                    controller={controller.clone()}
-                    frame={state.session.diagram.stable_frame.clone()}
-                    section={Section::new(controller, &state)}
-                    scene={scene.map(|text| AttrValue::from(text.title.clone()))}
-                    is_simple={state.page.is_simple}
-                    reveals_controls={state.page.reveals_controls}
-                    offers_release={state.should_offer_release()}
-                    has_way_back={has_way_back(controller)}
-                    resumable={resume_offer(controller, &state)}
-                />
-                <Banner
-                    controller={controller.clone()}
-                    notices={state.page.notices.clone()}
-                    fatal={state.session.fatal.clone()}
-                />
-                { render_lazy(controller, &state, LazyComponent::Story) }
-                { render_lazy(controller, &state, LazyComponent::Teaching) }
-                { render_lazy(controller, &state, LazyComponent::ManualMode) }
-                <Welcome
-                    controller={controller.clone()}
-                    is_shown={state.shows_welcome()}
-                    is_simple={state.page.is_simple}
-                    has_progress={!state.activities.learning.learner.progress.is_empty()}
-                    next_lesson={render_lazy(controller, &state, LazyComponent::NextLesson)}
-                    review={render_lazy(controller, &state, LazyComponent::WelcomeReview)}
-                />
-                { render_lazy(controller, &state, LazyComponent::Attached) }
-                { render_lazy(controller, &state, LazyComponent::SceneIntro) }
-                { render_violations(&state.session.diagram.shown_frame) }
-                <main ref={main} data-slots={grid.slot_names()} data-picture={has_picture.to_string()}>
-                    <div class="unseen shortcut-target" tabindex="-1">
-                        { say("Keyboard, in the diagram") }
-                    </div>
-                    { render_lazy(controller, &state, LazyComponent::LessonPane) }
-                    { render_lazy(controller, &state, LazyComponent::DrillPanel) }
-                    { render_lazy(controller, &state, LazyComponent::Demonstration) }
-                    { render_main_pane(controller, &state, &screen) }
-                    { render_lazy(controller, &state, LazyComponent::Explanation) }
-                    <section class="pane console" aria-label={say("Terminal")} data-testid="terminal">
-                        { render_lazy(controller, &state, LazyComponent::StepBar) }
-                        { render_lazy(controller, &state, LazyComponent::SetupNotice) }
-                        <ConsolePane ..console />
-                        { render_lazy(controller, &state, LazyComponent::Words) }
-                        { render_lazy(controller, &state, LazyComponent::Editor) }
-                    </section>
-                    if is_guide_resizable {
-                        <Splitter
-                            key="lesson"
-                            controller={controller.clone()}
-                            edge={SplitterId::Lesson}
-                            {panes}
-                        />
-                    }
-                    if grid.is_resizable {
-                        <Splitter key="stage" controller={controller.clone()} {edge} {panes} />
-                    }
-                </main>
-                { tabs::render_bottom_nav(controller, &state) }
-                { render_lazy(controller, &state, LazyComponent::PresentBar) }
-                { render_lazy(controller, &state, LazyComponent::Title) }
-    { render_lazy(controller, &state, LazyComponent::FetchAhead) }
-                { render_lazy(controller, &state, LazyComponent::Handout) }
-                <div
-                    class="unseen"
-                    aria-live="polite"
-                    hidden={state.stage() != Stage::Whole}
-                    data-testid="picture-news"
-                >
-                    { &state.session.diagram.announcement }
+        <div
+            class="page"
+            data-layout={layout.as_str()}
+            data-slide={slide.map(|it| it.names())}
+            data-tall={(needs.height >= crate::views::Height::Tall).to_string()}
+            data-primary={primary_owner(&state, &screen, &needs, &grid)}
+            data-maximised={state.maximised.map(Pane::as_str)}
+            data-pane={state.page.pane.as_str()}
+            data-drilling={state.activities.drill.open.to_string()}
+            data-stage={state.stage().as_str()}
+            data-hides-answer={state.activities.drill.hides_answer().to_string()}
+            data-comparing={state.session.timeline.comparison.is_some().to_string()}
+            data-explaining={state.session.is_explaining().to_string()}
+            data-walkthrough={needs.has_walkthrough.then_some("")}
+            data-explains={state.offers_explanations().to_string()}
+            data-lanes={state.lane_count().to_string()}
+            data-presenting={state.page.is_presenting.to_string()}
+            data-learning={needs.has_guide.to_string()}
+            data-guided={learning.is_guiding().then_some(guided)}
+            data-library={state.covers_panes().to_string()}
+            data-story={state.activities.story.is_some().to_string()}
+            data-board={state.shows_board(controller).to_string()}
+            data-view={if state.page.is_simple { "simple" } else { "full" }}
+            data-welcome={needs.is_front_page.to_string()}
+            data-faults={(!screen.controls.hides_faults).to_string()}
+            data-calm={(screen.controls.is_calm && !state.covers_panes()).then_some("")}
+            data-revealed={state.page.reveals_controls.then_some("")}
+            data-replay={state.session.diagram.replays.stage().filter(|_| state.shows_diagram())}
+            data-spots={state.activities.learning.highlight_tokens()}
+        >
+            <button class="unseen skip" onclick={click_callback(controller, focus_console)}>
+                { say("Skip to the terminal") }
+            </button>
+            <Header
+                controller={controller.clone()}
+                frame={state.session.diagram.stable_frame.clone()}
+                section={Section::new(controller, &state)}
+                scene={scene.map(|text| AttrValue::from(text.title.clone()))}
+                is_simple={state.page.is_simple}
+                reveals_controls={state.page.reveals_controls}
+                offers_release={state.should_offer_release()}
+                has_way_back={has_way_back(controller)}
+                resumable={resume_offer(controller, &state)}
+            />
+            <Banner
+                controller={controller.clone()}
+                notices={state.page.notices.clone()}
+                fatal={state.session.fatal.clone()}
+            />
+            { render_lazy(controller, &state, LazyComponent::Story) }
+            { render_lazy(controller, &state, LazyComponent::Teaching) }
+            { render_lazy(controller, &state, LazyComponent::ManualMode) }
+            <Welcome
+                controller={controller.clone()}
+                is_shown={state.shows_welcome()}
+                is_simple={state.page.is_simple}
+                has_progress={!state.activities.learning.learner.progress.is_empty()}
+                next_lesson={render_lazy(controller, &state, LazyComponent::NextLesson)}
+                review={render_lazy(controller, &state, LazyComponent::WelcomeReview)}
+            />
+            { render_lazy(controller, &state, LazyComponent::Attached) }
+            { render_lazy(controller, &state, LazyComponent::SceneIntro) }
+            { render_violations(&state.session.diagram.shown_frame) }
+            <main ref={main} data-slots={grid.slot_names()} data-picture={has_picture.to_string()}>
+                <div class="unseen shortcut-target" tabindex="-1">
+                    { say("Keyboard, in the diagram") }
                 </div>
-                <div class="unseen" aria-live="polite">{ &state.terminal.announcement }</div>
-                { render_lazy(controller, &state, LazyComponent::WhatIsReal) }
-                { render_lazy(controller, &state, LazyComponent::Help) }
-                { render_lazy(controller, &state, LazyComponent::Linearizability) }
-                { render_lazy(controller, &state, LazyComponent::Snapshot) }
-                { crate::app::snapshot::input::render_snapshot_input(controller) }
-                { render_lazy(controller, &state, LazyComponent::StartDialog) }
-                { render_lazy(controller, &state, LazyComponent::Share) }
-                { render_lazy(controller, &state, LazyComponent::SeekProgress) }
-                { render_lazy(controller, &state, LazyComponent::CheatSheet) }
+                { render_lazy(controller, &state, LazyComponent::LessonPane) }
+                { render_lazy(controller, &state, LazyComponent::DrillPanel) }
+                { render_lazy(controller, &state, LazyComponent::Demonstration) }
+                { render_main_pane(controller, &state, &screen) }
+                { render_lazy(controller, &state, LazyComponent::Explanation) }
+                <section class="pane console" aria-label={say("Terminal")} data-testid="terminal">
+                    { render_lazy(controller, &state, LazyComponent::StepBar) }
+                    { render_lazy(controller, &state, LazyComponent::SetupNotice) }
+                    <ConsolePane ..console />
+                    { render_lazy(controller, &state, LazyComponent::Words) }
+                    { render_lazy(controller, &state, LazyComponent::Editor) }
+                </section>
+                if is_guide_resizable {
+                    <Splitter
+                        key="lesson"
+                        controller={controller.clone()}
+                        edge={SplitterId::Lesson}
+                        {panes}
+                    />
+                }
+                if grid.is_resizable {
+                    <Splitter key="stage" controller={controller.clone()} {edge} {panes} />
+                }
+            </main>
+            { tabs::render_bottom_nav(controller, &state) }
+            { render_lazy(controller, &state, LazyComponent::PresentBar) }
+            { render_lazy(controller, &state, LazyComponent::Title) }
+            { render_lazy(controller, &state, LazyComponent::FetchAhead) }
+            { render_lazy(controller, &state, LazyComponent::Handout) }
+            <div
+                class="unseen"
+                aria-live="polite"
+                hidden={state.stage() != Stage::Whole}
+                data-testid="picture-news"
+            >
+                { &state.session.diagram.announcement }
             </div>
-        }
+            <div class="unseen" aria-live="polite">{ &state.terminal.announcement }</div>
+            { render_lazy(controller, &state, LazyComponent::WhatIsReal) }
+            { render_lazy(controller, &state, LazyComponent::Help) }
+            { render_lazy(controller, &state, LazyComponent::Linearizability) }
+            { render_lazy(controller, &state, LazyComponent::Snapshot) }
+            { crate::app::snapshot::input::render_snapshot_input(controller) }
+            { render_lazy(controller, &state, LazyComponent::StartDialog) }
+            { render_lazy(controller, &state, LazyComponent::Share) }
+            { render_lazy(controller, &state, LazyComponent::SeekProgress) }
+            { render_lazy(controller, &state, LazyComponent::CheatSheet) }
+        </div>
+    }
 }

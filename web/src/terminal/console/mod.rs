@@ -3,6 +3,7 @@
 pub(crate) mod binary;
 mod output;
 mod status_line;
+pub(crate) mod transcript;
 
 use crate::browser::language::fill;
 use frame::{CommandEnd, Sentence, Tip};
@@ -67,6 +68,8 @@ impl Block {
     }
 }
 
+/// The start of the long line that etcd's client logs before it reports an error.
+pub(crate) const CLIENT_WARNING: &str = "{\"level\":\"warn\"";
 /// The output of `clear`, and the only escape sequence that the terminal obeys.
 const CLEAR_SCREEN: &str = "\x1b[H\x1b[2J";
 

@@ -33,7 +33,7 @@ pub(crate) struct OpenFile {
 
 impl OpenFile {
     /// Whether a replay opened it, and not a command that was entered on this page.
-    pub(crate) fn is_replayed(&self) -> bool {
+    pub(crate) fn is_revealed(&self) -> bool {
         self.call >= frame::session::REPLAYED_CALL_MIN
     }
 }

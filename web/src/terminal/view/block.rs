@@ -4,6 +4,7 @@ use super::tip::render_tips;
 use crate::browser::files::copy_or_select;
 use crate::browser::language::{fill, say};
 use crate::session::why_button::render_why_button;
+use crate::terminal::console::CLIENT_WARNING;
 use crate::terminal::console::{Block, Kind, Piece, binary, has_failed, status_items};
 use crate::terminal::{TerminalHandle, TerminalRequest};
 use crate::widgets::size::SizeObserver;
@@ -25,9 +26,6 @@ const MARKED_BYTES_MAX: usize = 64 * 1024;
 /// A turned table shows this many rows side by side, and is offered for at most that many.
 const TURNED_COLUMNS: usize = 3;
 const TURNED_ROWS_MAX: usize = 300;
-
-/// The start of the long line that etcd's client logs before it reports an error.
-const CLIENT_WARNING: &str = "{\"level\":\"warn\"";
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {

@@ -7,7 +7,7 @@ use crate::terminal::{TerminalHandle, TerminalRequest};
 use crate::widgets::ByIdentity;
 use crate::widgets::cells::render_cells;
 use crate::widgets::icons::{Icon, render_icon_button};
-use crate::widgets::size::{use_size, zoom_of};
+use crate::widgets::size::use_size;
 use editor::{Pager, PagerEffect, PagerOptions};
 use frame::PagedText;
 use wasm_bindgen::JsCast;
@@ -217,8 +217,8 @@ fn focus(node: &NodeRef) {
 fn cell_size(ruler: &NodeRef) -> Option<(f64, f64)> {
     let ruler = ruler.cast::<HtmlElement>()?;
     let size = ruler.get_bounding_client_rect();
-    let zoom = zoom_of(&ruler);
-    (size.height() > 0.0).then(|| (size.width() / zoom / RULER.len() as f64, size.height() / zoom))
+
+    (size.height() > 0.0).then(|| (size.width() / RULER.len() as f64, size.height()))
 }
 
 /// The match may be far to the right, in a line that is not wrapped.

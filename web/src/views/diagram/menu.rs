@@ -4,7 +4,7 @@ use super::choices::{Choice, offer};
 use crate::browser::dom::focus_diagram;
 use crate::browser::language::say;
 use crate::session::handle::{Request, SessionHandle};
-use crate::widgets::size::zoom_of;
+use crate::widgets::size::drawing_scale;
 use draw::Entity;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
@@ -124,15 +124,15 @@ fn place(node: &NodeRef, anchor: (f64, f64), pane: (f64, f64)) -> Option<()> {
     let menu = node.cast::<HtmlElement>()?;
     let picture = menu.closest(".picture").ok()??;
     let origin = picture.get_bounding_client_rect();
-    let zoom = zoom_of(&picture);
+    let in_pixels = |(x, y): (f64, f64)| (x * drawing_scale(), y * drawing_scale());
+    let [anchor, pane] = [anchor, pane].map(in_pixels);
     let mut obstacles = Vec::new();
     for (selector, pixel_cost, centre_cost) in OBSTACLES {
         let all = picture.query_selector_all(selector).ok()?;
         for at in 0..all.length() {
             let it = all.get(at)?.unchecked_into::<Element>().get_bounding_client_rect();
             obstacles.push((
-                [it.left() - origin.left(), it.top() - origin.top(), it.width(), it.height()]
-                    .map(|it| it / zoom),
+                [it.left() - origin.left(), it.top() - origin.top(), it.width(), it.height()],
                 pixel_cost,
                 centre_cost,
             ));

@@ -10,7 +10,7 @@ use crate::browser::language::{current_language, fill, say};
 use crate::session::handle::{Request, SessionHandle};
 use crate::widgets::figure::{render_group, render_logs, use_drawing, view_box};
 use crate::widgets::shapes::render_shapes;
-use crate::widgets::size::use_size;
+use crate::widgets::size::use_drawing_size;
 use draw::{Entity, Group, View};
 use frame::{Action, Frame};
 use std::rc::Rc;
@@ -52,7 +52,7 @@ pub(crate) fn ClusterDiagram(props: &Props) -> Html {
     let pane = use_node_ref();
     // A hidden diagram keeps its last size, because programs read its elements.
     let size = use_mut_ref(|| (740.0, 400.0));
-    let measured = use_size(&pane);
+    let measured = use_drawing_size(&pane);
     if let (width @ 1.., height @ 1..) = measured {
         size.replace((width.into(), height.into()));
     }

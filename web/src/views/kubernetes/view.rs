@@ -4,7 +4,7 @@ use super::use_model;
 use crate::browser::language::say;
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::state::Replies;
-use crate::widgets::size::use_size;
+use crate::widgets::size::use_drawing_size;
 use draw::kubernetes::{Anchor, Group, GroupKind, Model, Rect, Shape, layout};
 use frame::Frame;
 use std::rc::Rc;
@@ -21,7 +21,7 @@ pub(crate) struct Props {
 pub(crate) fn KubernetesView(props: &Props) -> Html {
     let model = use_model(&props.replies, &props.frame);
     let pane = use_node_ref();
-    let size = use_size(&pane);
+    let size = use_drawing_size(&pane);
     let members = props.frame.members.len();
     html! {
         <div

@@ -273,11 +273,13 @@ impl View<'_> {
         let leave = point(None);
         let session = self.props.session.clone();
         let command = self.command(forecast);
+        let label = forecast.label.clone();
         let point = self.point.clone();
         let onclick = Callback::from(move |event: MouseEvent| {
             // A second click would hit the action that has taken this one's place.
             if event.detail() <= 1 {
                 point.set(None);
+                session.request(Request::Label(label.as_str().into()));
                 session.request(Request::Run { host: HOST.into(), line: command.clone() });
             }
         });

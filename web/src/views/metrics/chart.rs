@@ -2,7 +2,8 @@
 
 use crate::browser::language::{current_language, fill, say};
 use crate::widgets::shapes::render_shapes;
-use crate::widgets::size::{pointer_x, use_size};
+use crate::widgets::size::format_pixels;
+use crate::widgets::size::{pointer_x, use_drawing_size};
 use draw::metrics::{Chart, Reading, plot};
 use draw::wording;
 use std::rc::Rc;
@@ -24,7 +25,7 @@ pub(super) fn ChartView(props: &Props) -> Html {
     let metrics = &props.metrics;
     let language = current_language();
     let area = use_node_ref();
-    let (width, height) = use_size(&area);
+    let (width, height) = use_drawing_size(&area);
     let size = (f64::from(width), f64::from(height));
     let plot = use_memo((Rc::clone(metrics), size, language), |(metrics, size, language)| {
         plot(metrics, chart, size.0, size.1, language)
@@ -93,7 +94,12 @@ pub(super) fn ChartView(props: &Props) -> Html {
                 onblur={move |_| blur()}
                 {onkeydown}
             >
-                <svg width={width.to_string()} height={height.to_string()} aria-hidden="true">
+                <svg
+                    width={format_pixels(width.into())}
+                    height={format_pixels(height.into())}
+                    viewBox={format!("0 0 {width} {height}")}
+                    aria-hidden="true"
+                >
                     <g>{ render_shapes(&plot.items) }</g>
                     if let Some(second) = cursor.filter(|_| !plot.items.is_empty()) {
                         <path class="cursor" d={axis.cursor_path(second)} />

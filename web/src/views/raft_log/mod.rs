@@ -4,7 +4,7 @@ use super::ViewContext;
 use crate::browser::language::{fill, say};
 use crate::session::handle::{Request, SessionHandle};
 use crate::widgets::log_grid::{Clicks, LogGridView};
-use crate::widgets::size::use_size;
+use crate::widgets::size::use_drawing_size;
 use crate::widgets::text::render_code_spans;
 use draw::log::{Content, LogGrid, Target};
 use draw::{Cluster, Highlights};
@@ -33,7 +33,7 @@ pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'
 #[component]
 pub(crate) fn RaftLogTab(props: &Props) -> Html {
     let node = use_node_ref();
-    let (width, _) = use_size(&node);
+    let (width, _) = use_drawing_size(&node);
     let mut clusters = draw::clusters(&props.frame);
     clusters.retain(|it| it.members.iter().any(|member| member.last_index > 0));
 

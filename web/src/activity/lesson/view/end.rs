@@ -16,11 +16,14 @@ use yew::prelude::*;
 pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
     let lang = &AttrValue::from(lesson.language.clone());
     let learning = &props.learning;
-    // A projector has room for the last answer and the next question, or else for the summary.
+    // A slide has one question, its answer, or the summary.
     let is_summary = learning.is_quiz_answered()
-        && (!props.is_presenting || lesson.quiz.is_empty() || learning.run.is_replayed);
+        && (!props.is_presenting || lesson.quiz.is_empty() || learning.run.is_revealed);
     let open = learning.answers.iter().take_while(|it| it.is_some()).count();
-    let is_hidden = |at| props.is_presenting && (is_summary || at > open || at + 1 < open);
+    let shows_answer =
+        learning.run.presentation.slide == crate::activity::lesson::slides::Slide::Conclusion;
+    let shown = open.saturating_sub(usize::from(shows_answer || learning.is_quiz_answered()));
+    let is_hidden = |at| props.is_presenting && (is_summary || at != shown);
     let question = |(at, question): (usize, &Question)| {
         let page = props.page.clone();
         let question_view = QuestionView {
@@ -83,10 +86,22 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
     }
 }
 
-fn render_chapter((chapter, has_drills): &(Chapter, bool)) -> Html {
+#[derive(Clone, PartialEq)]
+pub(crate) struct FinishedChapter {
+    pub(crate) chapter: Chapter,
+    pub(crate) has_drills: bool,
+    /// Those of its path, if that is now finished too.
+    pub(crate) path_titles: Option<Vec<(String, String)>>,
+}
+
+fn render_chapter(FinishedChapter { chapter, has_drills, path_titles }: &FinishedChapter) -> Html {
+    let (label, titles) = match path_titles {
+        Some(titles) => (say("Path complete:"), titles),
+        None => (say("Chapter complete:"), &chapter.titles),
+    };
     html! {
         <div class="finish-chapter" data-testid="lesson-chapter">
-            <b>{ say("Chapter complete:") }{ " " }{ render_translated(&chapter.titles) }</b>
+            <b>{ label }{ " " }{ render_translated(titles) }</b>
             <p>{ render_translated(&chapter.outcomes) }</p>
             <p class="muted" hidden={!has_drills}>{ say("Its commands are now in your review.") }</p>
         </div>

@@ -27,7 +27,7 @@ use crate::widgets::ByIdentity;
 use crate::widgets::reveal::use_reveal;
 use actions::render_step_actions;
 use draw::library::Category;
-use frame::{Chapter, Lesson, LessonCard, LessonStep};
+use frame::{Lesson, LessonCard, LessonStep};
 use recap::{recalled_lesson, render_recap};
 use std::rc::Rc;
 use step::render_step;
@@ -46,7 +46,7 @@ pub(crate) struct Props {
     /// The lesson to offer at the end, once the library has loaded.
     pub(crate) following: Option<LessonCard>,
     /// The chapter that this lesson has completed, and whether the review has drills on it.
-    pub(crate) finished_chapter: Option<(Chapter, bool)>,
+    pub(crate) finished_chapter: Option<end::FinishedChapter>,
     /// The button that starts today's review, for a learner who returns.
     pub(crate) review: Option<Html>,
     pub(crate) setup: Option<SetupProgress>,
@@ -231,16 +231,13 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
             <p
                 class="callout"
                 role="status"
-                hidden={!props.has_left_script || props.learning.assigned_item().is_some()}
-                data-testid="lesson-off-script"
+                hidden={!props.has_left_script || props.learning.assigned_item().is_some() || props.is_presenting}
+                data-testid={(!props.is_presenting).then_some("lesson-off-script")}
             >
                 <span>{ say("You have left the script.") }</span>
-                { props.page.render_button(
-                    say("Return to it"),
-                    "",
-                    "lesson-script",
-                    LessonEvent::ReturnToScript,
-                ) }
+                if !props.is_presenting {
+                    { props.page.render_button(say("Return to it"), "", "lesson-script", LessonEvent::ReturnToScript) }
+                }
             </p>
             <p class="callout" role="status" hidden={!props.learning.has_returned || props.is_presenting}>
                 { say("This step needs the cluster as it was recorded, so your own commands were undone.") }
@@ -327,7 +324,7 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                         }
                         <button
                             hidden={props.learning.assigned_item().is_some()}
-                            title={say("Plays the lesson from its start, and prints one page for each step")}
+                            title={say("Plays the lesson from its start, and prints one page for each slide")}
                             data-testid="lesson-slides"
                             onclick={page.callback(PageEvent::Open(Dialog::Slides))}
                         >

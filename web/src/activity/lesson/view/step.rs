@@ -66,7 +66,7 @@ pub(super) fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run
             <div class={if is_over { "unseen" } else { "step-goals" }}>
                 { render_goals(props, lang, step, run, hides_goals) }
             </div>
-            { render_pending_experiment(props, run) }
+            { render_pending_experiment(props, lang, step, run) }
             { view.render_remark() }
             { render_steps(props) }
             { render_hints(props, lang, step, run) }
@@ -237,7 +237,7 @@ impl StepView<'_> {
     fn render_explanation(&self) -> Html {
         let StepView { props, step, run, .. } = *self;
         let is_passed = run.phase == Phase::Passed;
-        let keeps_answer = props.is_presenting && step.prediction.is_some() && !run.is_replayed;
+        let keeps_answer = props.is_presenting && step.prediction.is_some() && !run.is_revealed;
         let is_shown = self.phase == StepPhase::Verdict && !keeps_answer;
         // A presentation hides the heading, which would leave an empty box.
         let is_empty =
@@ -270,26 +270,26 @@ impl StepView<'_> {
         };
         let (first, rest) = split_to_fit(&step.after, words_max);
         html! {
-                    <div {class} hidden={!is_passed} data-testid="lesson-after">
-                        <h3 class={step.prediction.is_some().then_some("unseen")}>{ say("\u{2713} Step complete") }</h3>
-                        { render_linked_blocks(&props.page, &self.lang, first) }
-        if !rest.is_empty() {
-        <details class="read-more">
-        <summary data-testid="lesson-more">{ say("Read more") }</summary>
-        { render_linked_blocks(&props.page, &self.lang, rest) }
-        </details>
-        }
-                        if is_shown && props.learning.reading.is_none() {
-                            { render_watch_again(props, run) }
-                        }
-                        <details class="model-solution" hidden={!differs || !is_shown}>
-                            <summary>{ say("Model solution") }</summary>
-                            <pre translate="no">
-                                { for lines.map(|line| html! { <div>{ render_command_line(&line) }</div> }) }
-                            </pre>
-                        </details>
-                    </div>
+            <div {class} hidden={!is_passed} data-testid="lesson-after">
+                <h3 class={step.prediction.is_some().then_some("unseen")}>{ say("\u{2713} Step complete") }</h3>
+                { render_linked_blocks(&props.page, &self.lang, &first) }
+                if !rest.is_empty() {
+                    <details class="read-more">
+                        <summary data-testid="lesson-more">{ say("Read more") }</summary>
+                        { render_linked_blocks(&props.page, &self.lang, &rest) }
+                    </details>
                 }
+                if is_shown && props.learning.reading.is_none() {
+                    { render_watch_again(props, run) }
+                }
+                <details class="model-solution" hidden={!differs || !is_shown}>
+                    <summary>{ say("Model solution") }</summary>
+                    <pre translate="no">
+                        { for lines.map(|line| html! { <div>{ render_command_line(&line) }</div> }) }
+                    </pre>
+                </details>
+            </div>
+        }
     }
 
     /// The line that stands for the earlier phases.
@@ -334,15 +334,23 @@ impl StepView<'_> {
 }
 
 /// What is missing if the step was passed without the prediction's experiment.
-fn render_pending_experiment(props: &Props, run: &Run) -> Html {
+fn render_pending_experiment(
+    props: &Props,
+    lang: &AttrValue,
+    step: &LessonStep,
+    run: &Run,
+) -> Html {
     let is_due = !props.onward.withholds_verdict() || props.is_presenting && run.is_explained;
     let pending = props.learning.pending_experiment(run).filter(|_| is_due);
     let offer = pending.map(|experiment| &experiment.offer).filter(|offer| !offer.is_empty());
     // Some experiments cannot be repeated once the step is passed, but the solution performs them.
     let is_own = props.learning.demo_run.is_none() && props.learning.assigned_item().is_none();
     let offers_copy = pending.is_some() && offer.is_none() && is_own;
+    // A learner who has not bet may never have seen it.
+    let question =
+        step.prediction.as_ref().filter(|_| pending.is_some() && run.predicted.is_none());
     let text = say(match offer {
-        Some(_) => "Your commands have not answered the question yet. This one is its experiment:",
+        Some(_) => "The task is done. One more command answers its question:",
         None => "The cluster has not shown the answer to the question yet.",
     });
     html! {
@@ -353,6 +361,7 @@ fn render_pending_experiment(props: &Props, run: &Run) -> Html {
             data-testid="predict-pending"
         >
             <p>{ text }</p>
+            { for question.map(|it| render_blocks(&props.page, lang, &it.text)) }
             { for offer.map(|lines| render_command(&props.page, 0, lines)) }
             if offers_copy {
                 { props.page.render_button(

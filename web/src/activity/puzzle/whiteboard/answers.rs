@@ -198,7 +198,7 @@ fn render_questions(props: &Props, answers: &Answers, chosen: &UseStateHandle<us
                     label={say("Link to the question")}
                     link={link.clone()}
                     testid="question-link"
-                    is_primary=true
+                    is_primary=false
                 />
             </div>
             <div class="verbs">

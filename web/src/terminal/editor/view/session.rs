@@ -72,7 +72,7 @@ pub(super) struct Session {
 impl Session {
     fn new(editing: &OpenFile, draft: Draft) -> Session {
         let mut editor = Editor::new(&editing.launch, &editing.text);
-        if let Some(text) = draft.load().filter(|_| editing.is_replayed()) {
+        if let Some(text) = draft.load().filter(|_| editing.is_revealed()) {
             editor.set_text(&text);
         }
         let query =

@@ -2,6 +2,7 @@
 
 use crate::browser::language::{current_language, fill};
 use crate::widgets::shapes::render_shapes;
+use crate::widgets::size::format_pixels;
 use draw::byte_text::display_key;
 use draw::history::{Diagram, HEADER_HEIGHT, KeyRow, VersionBar, range_text};
 use draw::{Item, format_coordinate};
@@ -70,16 +71,16 @@ pub(super) fn render_diagram(
                 class="history-svg header"
                 role="img"
                 aria-label={fill("Revisions {0} to {1}", &[&first, &last])}
-                width={format_coordinate(width)}
-                height={format_coordinate(HEADER_HEIGHT)}
+                width={format_pixels(width)}
+                height={format_pixels(HEADER_HEIGHT)}
                 viewBox={view_box(HEADER_HEIGHT)}
             >
                 { render_shapes(&diagram.header) }
             </svg>
             <svg
                 class="history-svg"
-                width={format_coordinate(width)}
-                height={format_coordinate(diagram.height)}
+                width={format_pixels(width)}
+                height={format_pixels(diagram.height)}
                 viewBox={view_box(diagram.height)}
             >
                 <g>{ render_shapes(&diagram.background) }</g>

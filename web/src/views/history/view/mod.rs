@@ -8,7 +8,7 @@ use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, use_report};
 use crate::session::state::Subjects;
 use crate::views::ViewContext;
-use crate::widgets::size::use_size;
+use crate::widgets::size::use_drawing_size;
 use diagram::{Selection, render_diagram};
 use draw::history::{
     Direction, HEADER_HEIGHT, View, footnotes, layout, parse_prefix, revisions_for_width,
@@ -50,9 +50,9 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
     let (selected, select) = use_scoped_state::<Selection>(scope);
     let tab = use_node_ref();
     let area = use_node_ref();
-    let width = f64::from(use_size(&area).0);
+    let width = f64::from(use_drawing_size(&area).0);
     // The rows' height follows the whole tab, so that selecting a version does not move them.
-    let height = f64::from(use_size(&tab).1) * 0.6 - HEADER_HEIGHT;
+    let height = f64::from(use_drawing_size(&tab).1) * 0.6 - HEADER_HEIGHT;
 
     let query = Query {
         prefix: parse_prefix(prefix),

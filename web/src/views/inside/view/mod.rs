@@ -13,7 +13,6 @@ use crate::session::state::{SessionState, Subjects};
 use crate::views::ViewContext;
 use crate::widgets::ByIdentity;
 use crate::widgets::player::{Button, Command, Player, Position};
-use crate::widgets::size::zoom_of;
 use crate::widgets::text::render_code_spans;
 use draw::Caption;
 use draw::inside::{
@@ -361,7 +360,7 @@ fn reveal_active_part(root: &NodeRef) -> Option<()> {
     let part = find(".inside-disk .active:not([hidden])").or_else(|| find(".active"))?;
     let below = (part.bottom() - find(".inside-controls")?.top()).max(0.0);
     let scroller = root.parent_element()?;
-    let offset = below.min(part.top() - find(".inside-head")?.bottom()) / zoom_of(&root);
+    let offset = below.min(part.top() - find(".inside-head")?.bottom());
     scroller.set_scroll_top(scroller.scroll_top() + offset as i32);
     Some(())
 }

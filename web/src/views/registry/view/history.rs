@@ -5,7 +5,7 @@ use super::RegistryController;
 use super::write_log::{render_verb_label, render_writer_chip};
 use crate::browser::language::{current_language, fill, say};
 use crate::views::registry::Registry;
-use crate::widgets::size::{use_size, zoom_of};
+use crate::widgets::size::use_size;
 use crate::widgets::text::render_code_spans;
 use draw::registry::writes::{watchers, writer_label};
 use draw::texts;
@@ -72,7 +72,7 @@ fn WriteList(props: &ListProps) -> Html {
         let scroll = |list: Element| {
             let open = list.query_selector("[aria-expanded=true]").ok()??;
             let top = open.get_bounding_client_rect().top() - list.get_bounding_client_rect().top();
-            list.parent_element()?.set_scroll_top((top / zoom_of(&list)) as i32);
+            list.parent_element()?.set_scroll_top(top as i32);
             Some(())
         };
         list.cast().and_then(scroll);

@@ -4,7 +4,7 @@ use super::ExplorerHandle;
 use crate::browser::language::{current_language, say};
 use crate::widgets::ByIdentity;
 use crate::widgets::shapes::render_shapes;
-use crate::widgets::size::use_size;
+use crate::widgets::size::use_drawing_size;
 use draw::byte_text::display_key;
 use draw::format_coordinate;
 use draw::registry::closeup::Closeup;
@@ -43,7 +43,7 @@ pub(super) fn SquaresView(props: &Props) -> Html {
     let handle = &props.explorer;
     let explorer = handle.state.borrow();
     let pane = use_node_ref();
-    let size = use_size(&pane);
+    let size = use_drawing_size(&pane);
     let (width, height) = if props.is_shown { size } else { super::HIDDEN_PANE_PX };
     let scale = if width >= LARGE_FROM_PX.0 && height >= LARGE_FROM_PX.1 { 1.25 } else { 1.0 };
     let namespace = use_state_eq(|| None::<String>);
@@ -95,7 +95,10 @@ pub(super) fn SquaresView(props: &Props) -> Html {
     });
     use_effect_with((pane.clone(), subject_y), move |(pane, y)| {
         if let Some((pane, y)) = pane.cast::<Element>().zip(*y) {
-            pane.set_scroll_top(y + SUBJECT_MARGIN_PX - height);
+            pane.set_scroll_top(
+                (f64::from(y + SUBJECT_MARGIN_PX - height) * crate::widgets::size::drawing_scale())
+                    as i32,
+            );
         }
     });
     let square_at = {
@@ -107,7 +110,8 @@ pub(super) fn SquaresView(props: &Props) -> Html {
         }
     };
     let select = handle.on_action.reform(|key: Rc<[u8]>| Action::Select(Node::key(&key)));
-    let onmouseover = {
+    // `mouseover` also fires when a square moves under a resting pointer.
+    let onmousemove = {
         let pointed = pointed.setter();
         let square_at = square_at.clone();
         move |event: MouseEvent| {
@@ -148,30 +152,31 @@ pub(super) fn SquaresView(props: &Props) -> Html {
     use_effect_with((square, props.on_point.clone()), |(square, tell)| tell.emit(square.clone()));
     let [right, bottom] = [drawing.width, drawing.height].map(format_coordinate);
     html! {
-            <div class="squares bar" hidden={!props.is_shown} data-testid="squares">
-    <div
-                    ref={pane}
-                    class="squares-pane" data-figure=""
-                    tabindex="0"
-                    role="application"
-                    aria-label={say("One square per key. The arrow keys move, and Enter selects.")}
-                    {onkeydown}
-                >
-                    if width > 0 {
-                        <svg
-                            viewBox={format!("0 0 {right} {bottom}")}
-                            aria-hidden="true"
-                            {onmouseover}
-                            {onmouseleave}
-                            {onclick}
-                        >
-                            <SquareLayer drawing={ByIdentity(Rc::clone(&drawing))} />
-                            <g>{ for rings }</g>
-                        </svg>
-                    }
-                </div>
-                { render_namespaces(&drawing, &namespace) }
-    </div>
+        <div class="squares bar" hidden={!props.is_shown} data-testid="squares">
+            <div
+                ref={pane}
+                class="squares-pane"
+                data-figure=""
+                tabindex="0"
+                role="application"
+                aria-label={say("One square per key. The arrow keys move, and Enter selects.")}
+                {onkeydown}
+            >
+                if width > 0 {
+                    <svg
+                        viewBox={format!("0 0 {right} {bottom}")}
+                        aria-hidden="true"
+                        {onmousemove}
+                        {onmouseleave}
+                        {onclick}
+                    >
+                        <SquareLayer drawing={ByIdentity(Rc::clone(&drawing))} />
+                        <g>{ for rings }</g>
+                    </svg>
+                }
+            </div>
+            { render_namespaces(&drawing, &namespace) }
+        </div>
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::ExplorerHandle;
 use crate::browser::language::{current_language, fill, say};
-use crate::widgets::size::use_size;
+use crate::widgets::size::use_drawing_size;
 use draw::registry::explorer::{Action, Explorer, Metric, Node};
 use draw::registry::resources::Category;
 use draw::registry::treemap::{Arrangement, LINE_HEIGHT, PADDING, Tile, aggregate_children};
@@ -32,7 +32,7 @@ pub(super) struct Props {
 #[component]
 pub(super) fn Treemap(Props { explorer: handle, is_shown }: &Props) -> Html {
     let pane = use_node_ref();
-    let size = use_size(&pane);
+    let size = use_drawing_size(&pane);
     let (width, height) = if *is_shown { size } else { super::HIDDEN_PANE_PX };
     let is_large = width >= LARGE_FROM_PX.0 && height >= LARGE_FROM_PX.1;
     let percent = if is_large { LARGE_PERCENT } else { 100 };
@@ -112,16 +112,16 @@ pub(super) fn Treemap(Props { explorer: handle, is_shown }: &Props) -> Html {
             handle.action_callback(Action::SizeBy(if is_on { Metric::Keys } else { metric }));
         let class = (!is_on).then_some("quiet");
         html! {
-                    <button
-        {class}
-        aria-pressed={is_on.to_string()}
-                        title={say(metric.explanation())}
-                        data-testid={testid}
-                        {onclick}
-                    >
-                        { say(title) }
-                    </button>
-                }
+            <button
+                {class}
+                aria-pressed={is_on.to_string()}
+                title={say(metric.explanation())}
+                data-testid={testid}
+                {onclick}
+            >
+                { say(title) }
+            </button>
+        }
     };
     html! {
         <div class="treemap bar" hidden={!is_shown}>
@@ -170,15 +170,15 @@ fn render_breadcrumb(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
         };
         let path = draw::byte_text::display_key(&node.path);
         html! {
-                    <button
-        class={zoom_out_target(explorer).is_none().then_some("quiet")}
-        translate="no"
-        data-key={path}
-                        onclick={handle.action_callback(Action::Zoom(node))}
-                    >
-                        { name }
-                    </button>
-                }
+            <button
+                class={zoom_out_target(explorer).is_none().then_some("quiet")}
+                translate="no"
+                data-key={path}
+                onclick={handle.action_callback(Action::Zoom(node))}
+            >
+                { name }
+            </button>
+        }
     };
     html! {
         <nav class="treemap-path" aria-label={say("Zoom out")} data-testid="treemap-path">

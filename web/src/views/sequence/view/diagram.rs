@@ -2,7 +2,7 @@
 
 use crate::browser::language::{current_language, fill, say};
 use crate::widgets::shapes::render_shapes;
-use crate::widgets::size::{pointer_x, use_size};
+use crate::widgets::size::{format_pixels, pointer_x, use_drawing_size};
 use draw::sequence::{Arrow, View, layout};
 use draw::{format_coordinate, wording};
 use frame::Micros;
@@ -25,7 +25,7 @@ pub(crate) struct Props {
 pub(crate) fn SequenceView(props: &Props) -> Html {
     let area = use_node_ref();
     let svg = use_node_ref();
-    let (width, height) = use_size(&area);
+    let (width, height) = use_drawing_size(&area);
     let view = View {
         width: width.into(),
         height: height.into(),
@@ -129,8 +129,8 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
                     class={classes!("sequence-svg", (is_empty || width == 0).then_some("empty"))}
                     role="img"
                     aria-label={fill("Messages from {0} to {1}", &[&start, &end])}
-                    width={format_coordinate((diagram.width * diagram.scale + 0.01).floor())}
-                    height={format_coordinate((diagram.height * diagram.scale + 0.01).floor())}
+                    width={format_pixels((diagram.width * diagram.scale + 0.01).floor())}
+                    height={format_pixels((diagram.height * diagram.scale + 0.01).floor())}
                     viewBox={format!("0 0 {} {}", format_coordinate(diagram.width), format_coordinate(diagram.height))}
                     {onclick}
                 >

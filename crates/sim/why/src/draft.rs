@@ -10,6 +10,7 @@ use timeline::facts::{
 use timeline::sequence::ProcessState;
 
 use crate::diagnosis::{self, Fix, Machines};
+use crate::step_order::Shows;
 use crate::{
     Change, Check, Explanation, Mark, Message, Sentence, Step, fill, format_seconds, markup,
 };
@@ -29,6 +30,8 @@ pub(crate) struct Draft<'f> {
     /// The findings so far, and the faults.
     pub(crate) told: Vec<Sentence>,
     blamed: Vec<&'f Fault>,
+    /// The sentences of steps that state a change, and whether a state shows it.
+    pub(crate) changes: Vec<(Sentence, Shows)>,
     /// One for each thing that is broken. A repair is offered only if all are known.
     pub(crate) fixes: Vec<Option<Fix>>,
     /// The question is about something that does not work.
@@ -155,6 +158,7 @@ impl<'f> Draft<'f> {
             preface: None,
             told: Vec::new(),
             blamed: Vec::new(),
+            changes: Vec::new(),
             fixes: Vec::new(),
             wants_repair: false,
             is_repeatable: true,
@@ -215,6 +219,7 @@ impl<'f> Draft<'f> {
             step.before = self.state_at(step.state.time_us.saturating_sub(1));
         }
         steps.sort_by_key(|step| step.state.time_us);
+        self.tell_changes_in_time(&mut steps);
 
         let mut previous: Option<&ClusterState> = None;
         for step in &mut steps {
@@ -587,6 +592,9 @@ impl<'f> Draft<'f> {
             if self.out.steps.iter().all(|step| step.text != text) {
                 let state =
                     self.loaded_state(fault, until_us).unwrap_or_else(|| repair.state.clone());
+                if let FaultKind::Down { member, .. } = fault.kind {
+                    self.states_change(&text, member, |it| it.process == ProcessState::Running);
+                }
                 let step = self.step(&state, text).typed(repair.input.as_ref());
                 if let FaultKind::Down { member, .. } | FaultKind::Paused { member } = fault.kind {
                     step.about(member);

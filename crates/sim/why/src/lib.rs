@@ -37,6 +37,7 @@ mod replay;
 mod request;
 mod rounds;
 mod servers;
+mod step_order;
 mod unavailable;
 mod v2;
 

@@ -390,6 +390,10 @@ pub(crate) fn tell_repair(draft: &mut Draft<'_>, fact: &RaftFact) -> Sentence {
         RaftEvent::Decided(_) => unreachable!("a decision repairs no log"),
     };
 
+    if let RaftEvent::CaughtUp { last_index, .. } = fact.event {
+        let term = fact.state.members[member].term_at(last_index);
+        draft.states_change(&text, member, move |it| it.term_at(last_index) == term);
+    }
     let step = draft.step(&fact.state, text.clone()).detail(detail);
     step.message((leader, member), message)
         .mark(Mark::Entry { member, index: mark.0, note: mark.1 })

@@ -304,7 +304,16 @@ pub(crate) fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call
     let is_alone = voters.len() == 1;
     let text =
         if is_alone { fill("{0} appended it as entry {1}", &[&leader_name, &index]) } else { text };
-    let step = draft.step(&copied, text).client(run, call, Tone::Request).about(leader);
+    draft.states_change(&text, leader, move |it| it.term_at(index) == Some(entry.1));
+    // The last copy may arrive in the instant of the commit.
+    let commit_us = commit.map(|it| it.state.time_us).filter(|it| *it <= copied.time_us);
+    let shown = match commit_us.filter(|it| *it > proposal.proposed.time_us) {
+        Some(commit_us) => {
+            draft.state_after_copies(entry, proposal.proposed.time_us, commit_us - 1)
+        }
+        None => copied.clone(),
+    };
+    let step = draft.step(&shown, text).client(run, call, Tone::Request).about(leader);
     for voter in &voters {
         step.message((leader, *voter), Message::Entries(index, index));
     }

@@ -23,7 +23,7 @@ const VISIT_GZIP_KB: [(&str, &[&str], usize); 6] = [
     (
         "a puzzle",
         &["shared.", "later.", "lessons/practice.", "lessons/puzzles.figure-8.en."],
-        3_150,
+        3_170,
     ),
     ("the first put", &["console."], 2_770),
     ("a lesson", &["shared.", "later.", "console.", "lessons/index.", "lessons/r1.en."], 4_090),

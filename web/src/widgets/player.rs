@@ -286,7 +286,7 @@ pub(crate) fn start() -> bool {
 }
 
 const START_POLL_MS: u32 = 20;
-const START_POLLS_MAX: u32 = 500;
+const START_POLLS_MAX: u32 = 150;
 
 /// Like [`start`], but at its last step.
 pub(crate) fn start_at_end() -> bool {
@@ -299,8 +299,9 @@ pub(crate) fn start_at_end() -> bool {
 
 /// A step's buttons exist only after a render, and Inside first has to visit the past.
 fn go_to_end(polls_left: u32) {
-    let is_starting = polls_left > 0 && find_button(Command::Close, true).is_none();
-    if is_starting {
+    let has_steps =
+        [Command::Next, Command::Back].iter().any(|it| find_button(*it, true).is_some());
+    if !has_steps && polls_left > 0 {
         Timeout::new(START_POLL_MS, move || go_to_end(polls_left - 1)).forget();
     } else if press(Command::Next) {
         Timeout::new(0, || go_to_end(0)).forget();

@@ -170,8 +170,8 @@ pub(super) fn render_counts(drill_state: &DrillState, hidden: bool) -> Html {
     let results = &drill_state.results;
     let repeat = drill_state.to_repeat.len();
     let text = texts(match repeat {
-        0 => "today {0} \u{b7} {1} in a row",
-        _ => "today {0} \u{b7} {1} in a row \u{b7} to repeat {2}",
+        0 => "today {0} \u{b7} streak {1}",
+        _ => "today {0} \u{b7} streak {1} \u{b7} to repeat {2}",
     });
     html! {
         <span

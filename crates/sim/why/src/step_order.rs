@@ -19,7 +19,7 @@ impl Draft<'_> {
         self.changes.push((text.clone(), Box::new(move |it| is_shown(&it.members[member]))));
     }
 
-    /// A step's time is often that of a later acknowledgement, and other steps may lie in between.
+    /// Moves each step to the time of its change, if an earlier step's picture already shows it.
     pub(crate) fn tell_changes_in_time(&self, steps: &mut Vec<Step>) {
         for (text, is_shown) in &self.changes {
             let Some(own) = steps.iter().position(|it| it.text == *text) else { continue };

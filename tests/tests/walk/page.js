@@ -73,6 +73,18 @@
     return all('button').filter(isPrimary).map((it) => it.dataset.testid ?? it.textContent);
   }
 
+  function session() {
+    const state = Reflect.get(window, 'etcdlab')?.state();
+    return state && `${location.search.replace(/&(step|view|language)=[^&]*/g, '')} ${state.branch} ${state.branches.length}`;
+  }
+
+  /** `state()` is a frame ahead of the document, so there is nothing to see while the session changes. */
+  async function lookAfterFrame() {
+    const earlier = session();
+    await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve, 60)));
+    return earlier && earlier === session() && document.querySelector('main') && look();
+  }
+
   function look() {
     const prompt = findPrompt();
     const [line, screen] = [prompt, byId('terminal-screen')].map((it) => it?.getBoundingClientRect());
@@ -94,7 +106,7 @@
       loadedAt: String(performance.timeOrigin),
       isPrinting: !!byId('slides-status'),
       console: all('.terminal-pane[data-active=true]')[0]?.dataset.host ?? '',
-      session: `${location.search.replace(/&(step|view|language)=[^&]*/g, '')} ${state.branch} ${state.branches.length}`,
+      session: session(),
       timeMs: state.time_ms,
       isPaused: state.held,
       blocks: all('[data-testid=console-log] li.block:not(.echo)').map((it) => [text(it, '.command > .prompt').split('\n')[0], text(it, '.typed'), text(it, 'pre'), it.dataset.code]),
@@ -108,7 +120,7 @@
 
   Object.assign(window, {
     walk: {
-      look,
+      lookAfterFrame,
       pointOfControl: (/** @type {string} */ name) => pointOf(find(CONTROLS, name)),
       pointOfTerminal: () => findPrompt() && pointOf(byId('terminal-screen')),
       focusPrompt() {

@@ -208,9 +208,7 @@ impl Walker {
 
     /// Waits for the page after a navigation, and for its next frame.
     fn look(&self) -> Sight {
-        let script =
-            "new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve, 60)))
-            .then(() => window.etcdlab && document.querySelector('main') && walk.look())";
+        let script = "walk.lookAfterFrame()";
         let start = Instant::now();
         loop {
             let attempt =

@@ -120,8 +120,8 @@ fn check_new_lines(entries: &[String], after: &Sight) -> Result<(), Fault> {
         ensure(logins.last().is_none_or(has_prompt), FaultKind::Line, describe)?;
 
         for line in block.lines.lines() {
-            if let Some((_, machine)) = line.split_once("ssh ") {
-                logins.push(machine);
+            if line.contains("ssh ") {
+                logins.extend(line.rsplit(' ').next());
             } else if line == "exit" {
                 logins.pop();
             } else if let Some(mark) = marks(line, "line").next() {

@@ -100,8 +100,9 @@ fn entries(sight: &Sight, number: usize, random: &mut SplitMix64) -> Vec<String>
             _ if part == 0 => None,
             0 if sight.machines.len() > 1 => {
                 logins += 1;
+                // By itself, ssh waits longer than the walk for a machine that is cut off.
                 Some(format!(
-                    "{}ssh {}",
+                    "{}ssh -o ConnectTimeout=4 {}",
                     pick(&["", "sleep 1; "], random),
                     pick(&sight.machines, random)
                 ))

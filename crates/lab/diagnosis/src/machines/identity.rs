@@ -156,8 +156,7 @@ fn tell_origin(server: Program<'_>, known: MemberIndex, finding: &mut Finding) {
             && first.run != server.run
             && server.value("initial-cluster-state") == "existing"
     {
-        let dir = code(server.value("data-dir"));
-        finding.notes.push(fill("Its ID comes from the old data in `{0}`, and etcd ignores the `--initial-` flags once it has data", &[&dir]));
+        finding.notes.push(fill("Its ID comes from the old data in `{0}`, and etcd ignores the `--initial-` flags once it has data", &[&code(server.value("data-dir"))]));
         server.show_setting(finding, "data-dir");
     } else if is_added
         || first.value("initial-cluster-state") != "existing" && first.last_working().is_some()

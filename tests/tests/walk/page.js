@@ -78,7 +78,7 @@
     return state && `${location.search.replace(/&(step|view|language)=[^&]*/g, '')} ${state.branch} ${state.branches.length}`;
   }
 
-  /** `state()` is a frame ahead of the document, so there is nothing to see while the session changes. */
+  /** Returns nothing if the session has just changed, because `state()` is a frame ahead of the DOM. */
   async function lookAfterFrame() {
     const earlier = session();
     await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve, 60)));

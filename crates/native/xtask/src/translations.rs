@@ -1,7 +1,8 @@
 //! Extracts the page's translatable texts.
 //!
-//! A text is a literal inside `say(...)`, `fill(...)`, `plural(...)` or `texts(...)` in Rust, a
-//! literal inside `say(...)` in [`SCRIPTS`], or the content of a `data-say` element in `index.html`.
+//! A text is a literal inside `say(...)`, `plural(...)`, `texts(...)` or the first argument of
+//! `fill(...)` in Rust, a literal inside `say(...)` in [`SCRIPTS`], or the content of a `data-say`
+//! element in `index.html`.
 //! The cheat sheet and the built-in drills have texts too.
 //! Each language is a gettext catalogue under `web/words/`, which crate `bundle` turns into a table.
 
@@ -13,8 +14,20 @@ pub use test_support::catalogue;
 /// The directory of the language files.
 pub const DIR: &str = "web/words/";
 
-/// The functions whose literal arguments are translatable.
-const TRANSLATION_FUNCTIONS: [&str; 4] = ["say", "fill", "plural", "texts"];
+/// The arguments of a function whose literals are translatable.
+#[derive(Clone, Copy, PartialEq)]
+enum Arguments {
+    All,
+    /// The others are values, which are never translated.
+    First,
+}
+
+const TRANSLATION_FUNCTIONS: [(&str, Arguments); 4] = [
+    ("say", Arguments::All),
+    ("fill", Arguments::First),
+    ("plural", Arguments::All),
+    ("texts", Arguments::All),
+];
 /// The directories of the Rust sources whose texts the page translates.
 pub const SOURCE_DIRS: [&str; 14] = [
     "crates/course/judge/src/",
@@ -103,27 +116,37 @@ fn extract_from_rust(text: &str) -> Vec<(usize, String)> {
     let chars: Vec<char> = text.chars().collect();
     let code: Vec<char> = mask_without_tests(text).chars().collect();
     let mut found = Vec::new();
-    for name in TRANSLATION_FUNCTIONS {
+    for (name, arguments) in TRANSLATION_FUNCTIONS {
         let name: Vec<char> = name.chars().chain(['(']).collect();
         for at in 0..code.len().saturating_sub(name.len()) {
             let is_word = at > 0 && (code[at - 1].is_alphanumeric() || code[at - 1] == '_');
             if code[at..].starts_with(&name) && !is_word {
-                found.extend(argument_literals(&chars, &code, at + name.len()));
+                found.extend(argument_literals(&chars, &code, at + name.len(), arguments));
             }
         }
     }
     found
 }
 
-/// The literals up to the closing parenthesis, excluding match patterns.
-fn argument_literals(chars: &[char], code: &[char], from: usize) -> Vec<(usize, String)> {
+/// The literals in the arguments that begin at `from`, excluding match patterns.
+fn argument_literals(
+    chars: &[char],
+    code: &[char],
+    from: usize,
+    arguments: Arguments,
+) -> Vec<(usize, String)> {
     let mut found = Vec::new();
     let mut depth = 1;
     let mut at = from;
     while at < code.len() && depth > 0 {
         let end = skip_comment_or_literal(chars, at);
         if end == at {
-            depth += i32::from(code[at] == '(') - i32::from(code[at] == ')');
+            match code[at] {
+                '(' | '[' | '{' => depth += 1,
+                ')' | ']' | '}' => depth -= 1,
+                ',' if depth == 1 && arguments == Arguments::First => break,
+                _ => {}
+            }
             at += 1;
             continue;
         }
@@ -221,6 +244,8 @@ mod tests {
         for (text, expected) in [
             ("say(\"Close\")", vec!["Close"]),
             ("language.fill(\"{0} of {1}\", &[&\"x\"])", vec!["{0} of {1}"]),
+            ("fill(\"In {0}\", &[&value(\"data-dir\"), &say(\"Close\")])", vec!["Close", "In {0}"]),
+            ("fill(match a { 1 => \"One\", _ => \"More\" }, &[])", vec!["More", "One"]),
             ("say(match a { \"key\" => \"Yes\", \"b\" | \"cc\" => \"No\" })", vec!["No", "Yes"]),
             ("texts([(\".\", \"next event\"), (\"v2\", \"\")])", vec!["next event"]),
             ("say(\"a \\\n   b\\u{2019}s \\\"own\\\"\")", vec!["a b\u{2019}s \"own\""]),

@@ -93,7 +93,7 @@ impl Pattern {
         };
 
         // Set the API explicitly so that the learner need not guess.
-        let export = if api == 2 { "export ETCDCTL_API=2" } else { "export ETCDCTL_API=3" };
+        let export = if api == 2 { "export ETCDCTL_API=2\n" } else { Drill::EXPORT_API_3 };
         let kubernetes = self.has_kubernetes();
         let start = match self.topic {
             Topic::Kubernetes => START_CONTROL_PLANE,
@@ -111,7 +111,7 @@ impl Pattern {
             minutes: self.minutes,
             task: fill(&self.task),
             hint: fill(&self.hint),
-            setup: format!("{export}\n{start}\n{}", fill(&self.setup)),
+            setup: format!("{export}{start}\n{}", fill(&self.setup)),
             solution: fill(&self.solution),
             step: Step {
                 saves: saves.map(|(name, term)| (name, fill(&term))).collect(),

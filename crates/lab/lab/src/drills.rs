@@ -90,7 +90,8 @@ pub fn begin_drill(drill: &Drill, profile: &str) -> Result<(InProcess, StepEvalu
     let mut session = InProcess::new(Lab::new(drill.session_options(profile))?);
     session.run_to_first_leader(60_000_000)?;
     let until = session.lab().now() + SETUP_US_MAX;
-    session.exec(&drill.setup, until).ok_or_else(|| format!("does not end: {}", drill.setup))?;
+    let setup = drill.setup_in(profile);
+    session.exec(setup, until).ok_or_else(|| format!("does not end: {setup}"))?;
     // Let background programs finish.
     session.run_until(session.lab().now() + 100_000);
     session.lab_mut().begin_step(drill.step.clone())?;

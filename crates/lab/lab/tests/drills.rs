@@ -3,7 +3,7 @@
 //!
 //! A drill takes one of its profiles and one of three seeds here, and all in `cargo xtask soak sweeps`.
 
-use lab::{DrillCase, check_drill};
+use lab::{DrillCase, begin_drill, check_drill};
 use test_support::{sampling_offset, sampling_step};
 
 fn check_all(profile: &str, count_min: usize) {
@@ -52,6 +52,18 @@ fn every_drill_holds_in_3_6() {
 #[test]
 fn every_drill_holds_in_3_7() {
     check_all("3.7", 140);
+}
+
+#[test]
+fn a_drills_setup_leaves_api_3_without_a_warning_in_every_release() {
+    let case = DrillCase::all(1).find(|case| case.drill.id == "put-value").expect("it is there");
+    assert_eq!(case.profiles.len(), 5);
+    for profile in case.profiles {
+        let (mut session, _) = begin_drill(&case.drill, profile).unwrap();
+        let until = session.lab().now() + 5_000_000;
+        let printed = session.exec("etcdctl put a 1 2>&1", until);
+        assert_eq!(printed, Some((0, "OK\n".into())), "{profile}");
+    }
 }
 
 /// One of each kind of bad drill, made of a good one.

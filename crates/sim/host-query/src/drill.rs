@@ -87,6 +87,16 @@ impl Drill {
     /// The topic whose control plane has its etcd on a machine of its own.
     pub const EXTERNAL_ETCD_TOPIC: &str = "external etcd";
 
+    /// The first line of the setup, unless the drill is about API version 2.
+    pub const EXPORT_API_3: &str = "export ETCDCTL_API=3\n";
+
+    /// Its setup with an etcd release. From 3.6 on, etcdctl has only one API, and would warn about
+    /// `ETCDCTL_API` before every command's output.
+    pub fn setup_in(&self, profile: &str) -> &str {
+        let rest = self.setup.strip_prefix(Drill::EXPORT_API_3);
+        rest.filter(|_| profile >= "3.6").unwrap_or(&self.setup)
+    }
+
     /// The options of its session with an etcd release.
     pub fn session_options(&self, profile: &str) -> SessionOptions {
         let machines = [

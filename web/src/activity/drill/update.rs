@@ -132,7 +132,10 @@ pub(crate) fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEven
         SessionEvent::SeekFinished => sync_after_seek(update),
         SessionEvent::Ready if drill.phase == Phase::Preparing => {
             // The setup runs at full speed, without being shown.
-            let Some(line) = drill.drill.as_ref().map(|it| it.setup.clone()) else { return };
+            let profile = &update.state.session.params.options.profile;
+            let Some(line) = drill.drill.as_ref().map(|it| it.setup_in(profile).into()) else {
+                return;
+            };
             update.act(Action::Speed { value: Speed::Max });
             let call = update.next_call();
             update.drill_mut().setup_call = call;

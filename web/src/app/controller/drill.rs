@@ -214,7 +214,9 @@ fn session_params(controller: &Controller, drill: &Drill) -> Params {
 }
 
 pub(crate) fn prepare_drill_session(controller: &Rc<Controller>, drill: Drill) {
-    controller.prepare_session(session_params(controller, &drill), drill.setup);
+    let params = session_params(controller, &drill);
+    let setup = drill.setup_in(&params.options.profile).into();
+    controller.prepare_session(params, setup);
 }
 
 pub(crate) fn start_drill_session(controller: &Rc<Controller>, drill: Drill) {
@@ -222,7 +224,7 @@ pub(crate) fn start_drill_session(controller: &Rc<Controller>, drill: Drill) {
     focus_console(controller);
     let params = session_params(controller, &drill);
     let owner = ActivityKind::Drill.with_id(&drill.id);
-    let prepared = controller.take_prepared(&params, &drill.setup);
+    let prepared = controller.take_prepared(&params, drill.setup_in(&params.options.profile));
     let had_session = controller.state().activities.drill.has_session;
     update_drill(controller, |state| *state = state.with_drill_and_pattern(drill));
     show_pattern_view(controller);

@@ -104,7 +104,12 @@ fn long_help_and_wide_tables_can_be_read_in_a_larger_font() {
     lab.wait_until("the beginning", || number(offset.clone()).abs() < 2.0);
 
     let printed = enter_ok(&lab, "etcdctl endpoint status --cluster -w table");
-    click_when_shown(&lab, "turn-table");
+    // The button adds a line, and moves when the terminal scrolls to its end a frame later.
+    let below = format!("{SCREEN}.scrollHeight - {SCREEN}.scrollTop - {SCREEN}.clientHeight");
+    lab.wait_until("the button to settle", || {
+        lab.count("[data-testid=turn-table]") == 1 && number(below.clone()) < 2.0
+    });
+    lab.click("[data-testid=turn-table]");
     wait_for_text(&lab, "turned-table", "IS LEADER");
     let right = |css: &str| {
         number(format!("document.querySelector('{css}').getBoundingClientRect().right"))

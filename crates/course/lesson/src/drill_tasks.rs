@@ -109,7 +109,8 @@ fn compile_lesson(
         summary: translate(pattern.topic.as_str()),
         minutes: pattern.minutes,
         options: drill.session_options(pattern.choose_release(RELEASE)),
-        // The set-up's commands would give the answer away.
+        // The set-up's commands would give the answer away. Stored attempts have a hash of these
+        // lines (`TaskVersion`), so they do not use `Drill::setup_in()`.
         start: vec![drill.setup, "history -c".into()],
         steps: vec![step],
         ..Lesson::default()

@@ -55,7 +55,7 @@ fn every_drill_holds_in_3_7() {
 }
 
 #[test]
-fn a_drills_setup_leaves_api_3_without_a_warning_in_every_release() {
+fn etcdctl_uses_api_3_without_a_warning_in_a_drill_on_every_release() {
     let case = DrillCase::all(1).find(|case| case.drill.id == "put-value").expect("it is there");
     assert_eq!(case.profiles.len(), 5);
     for profile in case.profiles {

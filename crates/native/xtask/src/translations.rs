@@ -14,11 +14,11 @@ pub use test_support::catalogue;
 /// The directory of the language files.
 pub const DIR: &str = "web/words/";
 
-/// The arguments of a function whose literals are translatable.
+/// Which arguments of a translation function contain texts.
 #[derive(Clone, Copy, PartialEq)]
 enum Arguments {
     All,
-    /// The others are values, which are never translated.
+    /// Only the template. The later arguments are values, which are never translated.
     First,
 }
 

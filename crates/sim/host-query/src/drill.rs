@@ -90,8 +90,8 @@ impl Drill {
     /// The first line of the setup, unless the drill is about API version 2.
     pub const EXPORT_API_3: &str = "export ETCDCTL_API=3\n";
 
-    /// Its setup with an etcd release. From 3.6 on, etcdctl has only one API, and would warn about
-    /// `ETCDCTL_API` before every command's output.
+    /// The setup script for an etcd release. From 3.6 on, it does not export `ETCDCTL_API`, because
+    /// etcdctl then has only one API and warns about that variable on every run.
     pub fn setup_in(&self, profile: &str) -> &str {
         let rest = self.setup.strip_prefix(Drill::EXPORT_API_3);
         rest.filter(|_| profile >= "3.6").unwrap_or(&self.setup)

@@ -72,9 +72,6 @@ function renderProblems() {
   // After an update of the site, only a reload finds the files. It restores the session.
   const retry = () => (error?.cause === 'updated' ? location.reload() : shown.forEach(([, problem]) => problem.retry()));
   setProperties('download-retry', { onclick: retry });
-  // Existing programs find the Inside view's retry button by the test id `inside-retry`.
-  const isForInside = shown.some(([address]) => address.includes('/inside'));
-  document.getElementById('download-retry')?.setAttribute('data-testid', isForInside ? 'inside-retry' : 'download-retry');
 
   const [blocking] = shown.find(([address]) => cancellations.has(address)) ?? [];
   setProperties('download-cancel', { hidden: !blocking, onclick: () => blocking && cancelCommand(blocking) });

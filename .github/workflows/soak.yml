@@ -17,7 +17,7 @@ jobs:
         # `fresh` needs to mount file systems.
         parts:
           - simulation lessons
-          - kills kernel generator wasm-lints semver
+          - kills kernel generator wasm-lints
           - properties explore why
           - sweeps systems
           - page

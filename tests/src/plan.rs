@@ -47,13 +47,13 @@ pub enum WindowPolicy {
 /// Runs the plan in this process.
 pub fn run_native(seed: u64, members: u32, plan: &[Step], windows: WindowPolicy) -> Outcome {
     let options = SessionOptions { seed, members, ..SessionOptions::default() };
-    let mut run = InProcess::new(Lab::new(options).expect("these options are good"));
+    let mut run = InProcess::new(Lab::try_new(options).expect("these options are good"));
     let mut widths = WindowGenerator::new(windows);
     let mut victim = String::new();
     let mut lines = Vec::new();
     let act = |run: &mut InProcess, kind, member: &str| {
         let action = Action::Member { kind, member: member.to_owned() };
-        run.lab_mut().act(&action).expect("the action applies");
+        run.lab_mut().try_act(&action).expect("the action applies");
     };
     for step in plan {
         match step {
@@ -74,7 +74,7 @@ pub fn run_native(seed: u64, members: u32, plan: &[Step], windows: WindowPolicy)
                 act(&mut run, ProcessAction::Kill, &victim);
             }
             Step::StartVictim => act(&mut run, ProcessAction::Start, &victim),
-            Step::Exec(line) => lines.push(run.lab_mut().exec("client", line).expect("a host")),
+            Step::Exec(line) => lines.push(run.lab_mut().try_exec("client", line).expect("a host")),
         }
     }
     let events = run.take_events();

@@ -230,7 +230,7 @@ fn a_task_that_an_update_has_changed_keeps_its_points() {
 fn an_exam_attempt_in_the_format_of_552d11cd_continues_and_keeps_its_points() {
     let lab = LabPage::start();
     lab.open("?seed=1");
-    let storage = include_str!("../promises/552d11cd/exam.json");
+    let storage = include_str!("../stored/browser-storage/552d11cd/exam.json");
     lab.eval(&format!(
         r"Object.assign(localStorage, {storage}); const key = 'etcd-lab.exam.cka.2';
           localStorage[key] = localStorage[key].replace(/\d{{13}}/, Date.now())"

@@ -243,7 +243,7 @@ fn a_zip_of_results_anywhere_on_the_teach_page_opens_the_results() {
     lab.open("");
     lab.click("[data-testid=teach-button]");
     find(&lab, "course-button");
-    let result = include_str!("../promises/1583e09f/result.txt");
+    let result = include_str!("../stored/assignments/1583e09f/result.txt");
     drop_zip(&lab, "main", &archive(&[("a.txt", result.into())]));
     lab.wait_until("a result", || lab.count("[data-testid=results][data-empty=false]") == 1);
     assert_eq!(lab.count("dialog.course"), 0);

@@ -278,16 +278,21 @@ fn each_single_view_shows_its_part_and_leaves_the_focus_with_the_parent() {
 }
 
 #[test]
-fn a_document_written_against_552d11cd_runs_its_blocks_and_drives_a_frame() {
-    let dist = dist_dir();
-    let lab_host = MockHost::start(&dist);
-    let host = MockHost::start(&dist);
-    let with_lab = |text: &str| text.replace("https://lab.example/", &lab_host.url()).into_bytes();
-    let html = with_lab(include_str!("../promises/552d11cd/embedding.html"));
-    let script = with_lab(include_str!("../promises/552d11cd/embedding.js"));
-    host.site().files =
-        [("index.html".into(), html.into()), ("embedding.js".into(), script.into())].into();
-    let page = load_document(&host);
-    page.await_promise("checkBlocks()", vec![]);
-    page.await_promise("checkFrame()", vec![]);
+fn the_script_tag_configures_the_cluster_and_selects_the_blocks() {
+    let attributes = "data-selector=main data-profile=3.5 data-members=1 data-seed=7 data-v2=1 \
+                      data-quota=16777216 data-setup=#setup data-diagram=collapsed data-language=de";
+    let body = "<pre id=setup hidden>etcdctl put stock 42</pre>\
+                <main><pre>etcdctl get stock</pre></main><pre>etcdctl get outside</pre>";
+    let Embedding { page, .. } = &open_document(attributes, body);
+    assert_eq!(page.count("etcd-lab-block"), 1);
+    wait_for_text(page, 0, "run", "Ausführen");
+    assert_eq!(run_block(page, 0), "stock\n42\n");
+    assert_eq!(page.eval(&format!("return {}.ariaExpanded", part(1, "toggle"))), "false");
+
+    page.eval("window.open = (link) => { window.opened = link }");
+    click(page, 1, "open");
+    page.wait_until("the link", || page.eval("return !!window.opened") == true);
+    let settings = "return ['profile', 'members', 'seed', 'v2', 'quota']
+        .map((name) => new URL(opened).searchParams.get(name)).join(' ')";
+    assert_eq!(page.eval(settings), "3.5 1 7 1 16777216");
 }

@@ -276,12 +276,23 @@ fn invalid_url_parameters_are_reported_and_the_lab_still_runs() {
 }
 
 #[test]
-fn state_lists_the_members_as_soon_as_ready_resolves() {
+fn state_lists_the_members_as_soon_as_ready_resolves_and_act_changes_them() {
     let lab = LabPage::start();
     lab.goto("?members=5");
     lab.wait_until("window.etcdlab", || lab.eval("return !!window.etcdlab") == json!(true));
     let names = "etcdlab.ready.then(() => etcdlab.state().members.map((member) => member.name))";
     assert_eq!(lab.await_promise(names, vec![]), json!(["m1", "m2", "m3", "m4", "m5"]));
+
+    lab.act(json!({"kind": "kill", "member": "m2"}));
+    lab.act(json!({"kind": "upgrade", "member": "m2", "release": "3.5"}));
+    lab.act(json!({"kind": "start", "member": "m2"}));
+    lab.wait_for("the new release", |state| {
+        state["members"][1]["version"].to_string().contains("3.5.")
+    });
+    lab.act(json!({"kind": "cut-one-way", "from": ["m1"], "to": ["m2"]}));
+    assert!(lab.exec_api("lab status").1.contains("m1 > m2"));
+    lab.act(json!({"kind": "clock", "machine": "client", "by_s": 86400}));
+    assert_eq!(lab.exec_api("date +%F").1, "2026-01-02\n");
 }
 
 /// Opens the page after running a script that removes a browser feature.

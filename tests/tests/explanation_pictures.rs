@@ -12,7 +12,7 @@ const PANES: [(f64, f64); 4] = [(372.0, 330.0), (560.0, 520.0), (840.0, 520.0), 
 
 fn explain(members: u32, line: &str, question: &Question) -> Replay {
     let options = SessionOptions { members, ..SessionOptions::default() };
-    let mut session = InProcess::new(Lab::new(options).expect("good options"));
+    let mut session = InProcess::new(Lab::try_new(options).expect("good options"));
     session.run_to_first_leader(10_000_000).expect("a leader");
     session.exec(&format!("sleep 1; {line}"), 60_000_000).expect("it ends");
     let now = session.lab().frame(&session.statuses(), 0);

@@ -25,7 +25,7 @@ fn exec(run: &mut InProcess, line: &str) -> (i32, String) {
 }
 
 fn start(options: SessionOptions) -> InProcess {
-    let mut run = InProcess::new(Lab::new(options).expect("good options"));
+    let mut run = InProcess::new(Lab::try_new(options).expect("good options"));
     exec(&mut run, "lab settle");
     run
 }
@@ -88,7 +88,7 @@ fn check_running_member(run: &mut InProcess, name: &str) {
 
 fn download_database(run: &mut InProcess, name: &str) -> Vec<u8> {
     let line = format!("lab download /var/lib/etcd/{name}.data/member/snap/db");
-    run.lab_mut().exec("client", &line).expect("a console");
+    run.lab_mut().try_exec("client", &line).expect("a console");
     run.run_until(run.lab().now() + 300_000);
     let file = run.take_events().into_iter().find_map(|event| match event {
         LabEvent::Download { content, .. } => Some(content),
@@ -233,7 +233,7 @@ fn a_power_cut_finds_a_write_in_the_database_from_its_batch_commit_on() {
         for (time_us, is_stored) in [(batch.time_us - 1000, false), (batch.time_us, true)] {
             let mut branch = replay_to(&run.lab().log(), time_us);
             let kill = Action::Member { kind: ProcessAction::Kill, member: "m1".into() };
-            branch.lab_mut().apply(SessionInput::Act(kill)).unwrap();
+            branch.lab_mut().try_apply(SessionInput::Act(kill)).unwrap();
             branch.run_until(time_us + 1_000_000);
             assert_eq!(read(&mut branch, "m1").disk.database.index == index, is_stored, "{line}");
         }
@@ -241,7 +241,7 @@ fn a_power_cut_finds_a_write_in_the_database_from_its_batch_commit_on() {
 }
 
 fn replay_to(log: &SessionLog, time_us: u64) -> InProcess {
-    let mut run = InProcess::new(Lab::new(log.options.clone()).expect("good options"));
+    let mut run = InProcess::new(Lab::try_new(log.options.clone()).expect("good options"));
     run.replay(&log.until(log.moment_at(time_us)));
     run
 }
@@ -461,7 +461,7 @@ fn the_verdict_on_a_power_cut_at_any_step_matches_the_key() {
             branch
                 .inputs
                 .push(RecordedInput { time_us: cut.time_us, what: SessionInput::Act(kill) });
-            let mut run = InProcess::new(Lab::new(options(members)).expect("good options"));
+            let mut run = InProcess::new(Lab::try_new(options(members)).expect("good options"));
             run.replay(&branch);
             run.run_until(cut.time_us + 10_000_000);
             let stopped = read(&mut run, name);

@@ -7,7 +7,7 @@ use lab::{InProcess, Lab, SessionOptions};
 fn start(seed: u64, members: u32, profile: &str) -> InProcess {
     let options =
         SessionOptions { seed, members, profile: profile.into(), ..SessionOptions::default() };
-    let mut run = InProcess::new(Lab::new(options).expect("good options"));
+    let mut run = InProcess::new(Lab::try_new(options).expect("good options"));
     run.run_until(3_000_000);
     run
 }
@@ -19,7 +19,9 @@ fn exec(run: &mut InProcess, line: &str) -> (i32, String) {
 /// Plays a command as a click does, and lets time run.
 fn click(run: &mut InProcess, line: &str, run_ms: u64) -> frame::Frame {
     run.lab_mut()
-        .apply_recorded(SessionInput::Exec { host: DIRECT_HOST.into(), line: line.into() })
+        .apply_recorded(SessionInput::Intervention(
+            frame::board::Command::parse_line(line).expect(line),
+        ))
         .expect(line);
     run.run_until(run.lab().now() + run_ms * 1000);
     run.lab().frame(&run.statuses(), 0)
@@ -57,7 +59,7 @@ fn a_dropped_vote_request_never_arrives_and_the_session_replays() {
         assert_eq!(frame.members[2].vote == "m2", !is_dropped);
 
         let log = run.lab().log();
-        let mut again = InProcess::new(Lab::new(log.options.clone()).expect("good options"));
+        let mut again = InProcess::new(Lab::try_new(log.options.clone()).expect("good options"));
         assert_eq!(again.replay(&log), None);
         assert_eq!(again.lab().frame(&again.statuses(), 0).members, frame.members);
     }

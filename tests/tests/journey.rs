@@ -1,7 +1,7 @@
-//! Plays the journeys of `tests/promises`: one visitor's steps through the page, one on each line.
+//! Plays the journeys of `tests/stored`: one visitor's steps through the page, one on each line.
 //!
-//! Two spaces separate a step's arguments, and `@ID` in a selector is a test id. Files are in the
-//! version's `data/`.
+//! Two spaces separate a step's arguments, and `@ID` in a selector is a test id. Files are those of
+//! the same commit, in any format's directory.
 //!
 //! Before the page opens:
 //! - `export OPTIONS`: visits a site that `etcd-lab export` wrote. It must be the first step.
@@ -36,10 +36,11 @@ use etcd_lab_tests::mock_host::MockHost;
 use etcd_lab_tests::program::{self, ExportedSite};
 use etcd_lab_tests::user::{choose_binary_file, focus_console};
 use serde_json::{Value, json};
+use test_support::stored_file_beside;
 
 use crate::demonstrations::{advance_to, play};
-use crate::promises::{local_storage_item, read_fixture};
 use crate::puzzles::{click_move, testid, wait_for};
+use crate::stored::{local_storage_item, read_text};
 
 /// The address of the teacher's site in the recordings.
 const RECORDED_SITE: &str = "http://127.0.0.1:18200/";
@@ -66,13 +67,15 @@ const RESTORE: &str = "(async ({local, session, databases}, hasTab) => {
 /// The virtual time and trace hash of each `trace` step.
 pub(crate) type Traces = BTreeMap<String, (Value, String)>;
 
-/// Plays a paragraph of the `journeys.txt` in `version`.
-pub(crate) fn play_journey(version: &Path, steps: &str, traces: &mut Traces) {
+/// Plays a paragraph of a `journeys.txt`.
+pub(crate) fn play_journey(file: &Path, steps: &str, traces: &mut Traces) {
     let mut lines = steps.lines().filter(|line| !line.starts_with('#')).peekable();
     let export = lines.next_if(|line| line.starts_with("export "));
-    let site = export.map(|line| program::export(version, line.split(' ').skip(1)));
+    let commit = file.parent().and_then(Path::file_name).expect("a commit");
+    let courses = test_support::workspace_path("tests/stored/courses").join(commit);
+    let site = export.map(|line| program::export(&courses, line.split(' ').skip(1)));
 
-    let mut journey = Journey::start(version.join("data"), site.as_ref(), traces);
+    let mut journey = Journey::start(file, &courses, site.as_ref(), traces);
     println!("{}", steps.lines().next().unwrap_or_default());
     lines.for_each(|line| journey.take_step(line));
 }
@@ -80,8 +83,9 @@ pub(crate) fn play_journey(version: &Path, steps: &str, traces: &mut Traces) {
 /// One visitor, who begins with empty storage.
 struct Journey<'t> {
     lab: LabPage,
-    data: PathBuf,
-    teachers_site: Option<MockHost>,
+    /// The `journeys.txt`.
+    file: PathBuf,
+    teachers_site: MockHost,
     traces: &'t mut Traces,
 }
 
@@ -96,23 +100,23 @@ struct Step<'l> {
 }
 
 impl<'t> Journey<'t> {
-    fn start(data: PathBuf, site: Option<&ExportedSite>, traces: &'t mut Traces) -> Journey<'t> {
-        let teachers_site = data.is_dir().then(|| MockHost::start(&data));
-        if let Some(host) = &teachers_site {
-            host.site().allows_any_origin = true;
-            host.site().is_down = true;
-        }
+    fn start(
+        file: &Path,
+        courses: &Path,
+        site: Option<&ExportedSite>,
+        traces: &'t mut Traces,
+    ) -> Journey<'t> {
+        let teachers_site = MockHost::start(courses);
+        teachers_site.site().allows_any_origin = true;
+        teachers_site.site().is_down = true;
         let lab = site.map_or_else(LabPage::start, |site| LabPage::from_dist(site.dir.clone()));
         lab.resize(1366, 768);
-        Journey { lab, data, teachers_site, traces }
-    }
-
-    fn teachers_site(&self) -> &MockHost {
-        self.teachers_site.as_ref().expect("the version has data")
+        Journey { lab, file: file.into(), teachers_site, traces }
     }
 
     fn read(&self, file: &str) -> String {
-        read_fixture(&self.data, file).replace(RECORDED_SITE, &self.teachers_site().url())
+        read_text(&stored_file_beside(&self.file, file))
+            .replace(RECORDED_SITE, &self.teachers_site.url())
     }
 
     fn take_step(&mut self, line: &str) {
@@ -121,7 +125,7 @@ impl<'t> Journey<'t> {
         let (object, argument) = rest.split_once("  ").unwrap_or((rest, ""));
         let step = Step { line, verb, object, argument, css: expand_test_ids(object) };
         match verb {
-            "publish" => self.teachers_site().site().is_down = false,
+            "publish" => self.teachers_site.site().is_down = false,
             "clock" | "restore" | "reload" => self.restore(&step),
             "include" => self.read(object).lines().for_each(|line| self.take_step(line)),
             "trace" => {
@@ -144,7 +148,8 @@ impl<'t> Journey<'t> {
             }
             "type" => lab.clear_and_type(css, &argument.replace("\\n", "\n")),
             "choose" => {
-                let bytes = fs::read(self.data.join(argument)).expect("a recording");
+                let bytes =
+                    fs::read(stored_file_beside(&self.file, argument)).expect("a recording");
                 choose_binary_file(lab, css, argument, &bytes);
             }
             "move" => click_move(lab, object),

@@ -39,7 +39,7 @@ fn wait_for(run: &mut InProcess, expected: &str) -> Explanation {
 /// Each case is a line, the headline that follows, and the line that undoes it.
 fn check(scene: &str, cases: &[[&str; 3]]) {
     let scene = crate::built_in_scene(scene);
-    let mut run = InProcess::new(Lab::new(scene.options.clone()).expect("good options"));
+    let mut run = InProcess::new(Lab::try_new(scene.options.clone()).expect("good options"));
     exec(&mut run, &scene.script);
 
     for [line, headline, undo] in cases {

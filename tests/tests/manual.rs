@@ -63,8 +63,6 @@ fn help_and_tips_lead_into_the_manual_which_can_be_searched() {
     lab.click("nav a[href='lessons.html']");
     lab.wait_until("the page", || lab.count("h1#writing-a-lesson") == 1);
     search_and_open(&lab, "url PARAMETERS", "reference.html#url-parameters");
-    lab.goto("manual/using.html#url-parameters");
-    lab.wait_until("the moved section", || lab.count(":target > a[href='#url-parameters']") == 1);
     lab.goto("manual");
     for (query, start) in [
         ("lease", "errors.html#requested-lease-not-found"),

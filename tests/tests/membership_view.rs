@@ -51,7 +51,7 @@ fn exec(run: &mut InProcess, line: &str) -> (i32, String) {
 }
 
 fn start(options: SessionOptions, lines: &[&str]) -> InProcess {
-    let mut run = InProcess::new(Lab::new(options).expect("good options"));
+    let mut run = InProcess::new(Lab::try_new(options).expect("good options"));
     exec(&mut run, "true");
     for line in lines {
         let (code, output) = exec(&mut run, line);
@@ -255,7 +255,7 @@ fn every_action_of_a_generated_state_does_what_its_preview_says() {
         }
         let log = run.lab().log();
         for forecast in membership(&run).forecasts {
-            let mut run = InProcess::new(Lab::new(log.options.clone()).expect("good options"));
+            let mut run = InProcess::new(Lab::try_new(log.options.clone()).expect("good options"));
             run.replay(&log);
             check_command(&mut run, &forecast, &format!("generated {seed}: {lines:#?}"));
             actions += 1;

@@ -54,7 +54,7 @@ fn the_story_needs_only_next_and_leads_to_the_first_lesson() {
         lab.click(&testid("story-next"));
     }
     wait_for(&lab, ".page[data-view=simple] [data-lesson=v1]");
-    let progress = crate::promises::local_storage_item(&lab, "etcd-lab.lessons");
+    let progress = crate::stored::local_storage_item(&lab, "etcd-lab.lessons");
     assert!(progress.contains("path kubernetes\n"), "{progress}");
     lab.assert_clean();
 }

@@ -87,14 +87,14 @@ impl Visit {
 
     fn enter(&mut self, line: &str) -> Shown {
         self.run.take_events();
-        let exec = self.run.lab_mut().exec(&self.host, line).expect("a console");
+        let exec = self.run.lab_mut().try_exec(&self.host, line).expect("a console");
         let until = self.run.lab().now() + COMMAND_US_MAX;
         let mut shown = Shown { code: None, output: String::new(), tips: Vec::new() };
         while shown.code.is_none() && self.run.run_window(until) {
             for event in self.run.take_events() {
                 match event {
                     LabEvent::Output { text, .. } => shown.output += &text,
-                    LabEvent::Hint { text, .. } => shown.tips.push(self.run.lab().tip(exec, &text)),
+                    LabEvent::Hint { tip, .. } => shown.tips.push(tip),
                     LabEvent::Done { code, .. } => shown.code = Some(code),
                     _ => {}
                 }

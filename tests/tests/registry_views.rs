@@ -35,7 +35,7 @@ impl Session {
     fn with_seed(seed: u64) -> Session {
         let scene = built_in_scene("kubeadm");
         let options = frame::SessionOptions { seed, ..scene.options.clone() };
-        let run = InProcess::new(Lab::new(options).expect("good options"));
+        let run = InProcess::new(Lab::try_new(options).expect("good options"));
         let mut session = Session { run, commands: Vec::new() };
         session.exec(&scene.script, 5);
         session.commands.clear();

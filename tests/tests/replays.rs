@@ -10,7 +10,7 @@ use crate::explanation_pictures::draw_step;
 
 /// The replay of `line`, and a frame with all messages since it was entered.
 fn replay(options: SessionOptions, setup: &str, line: &str) -> (Option<Replay>, Frame) {
-    let mut run = InProcess::new(Lab::new(options).expect("good options"));
+    let mut run = InProcess::new(Lab::try_new(options).expect("good options"));
     run.run_to_first_leader(10_000_000).expect("a leader");
     run.exec(&format!("sleep 1; {setup}"), 60_000_000).expect("it ends");
     let before = &run.lab().frame(&run.statuses(), 0);
@@ -189,7 +189,7 @@ fn the_diagram_shows_the_call_of_a_background_etcdctl() {
 
 #[test]
 fn a_replay_gets_the_facts_since_its_command_and_the_state_before_it() {
-    let mut run = InProcess::new(Lab::new(SessionOptions::default()).expect("good options"));
+    let mut run = InProcess::new(Lab::try_new(SessionOptions::default()).expect("good options"));
     run.run_to_first_leader(10_000_000).expect("a leader");
     let earlier = "for m in m1 m2 m3; do lab kill $m; sleep 3; lab start $m; etcdctl put a 1; done";
     run.exec(&format!("for i in $(seq 15); do {earlier}; done; sleep 1"), 600_000_000)

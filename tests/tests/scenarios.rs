@@ -130,7 +130,7 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
 #[test]
 fn an_exam_attempt_stored_by_aee4e1aa_continues_and_keeps_its_points() {
     let lab = LabPage::start();
-    let storage = include_str!("../promises/aee4e1aa/exam.json");
+    let storage = include_str!("../stored/browser-storage/aee4e1aa/exam.json");
     let open_attempt_started_at = |time_ms: &str| {
         lab.open("?seed=1");
         lab.eval(&format!(

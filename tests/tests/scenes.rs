@@ -10,7 +10,7 @@ use test_support::sample;
 const UNTIL_MS: u64 = 60_000;
 
 fn native_hash(scene: &frame::Scene) -> String {
-    let mut run = InProcess::new(lab::Lab::new(scene.options.clone()).expect("a session"));
+    let mut run = InProcess::new(lab::Lab::try_new(scene.options.clone()).expect("a session"));
     run.run_to_first_leader(60_000_000).expect("a leader");
     let opening = scene.opening().expect("something has happened");
     run.enter(&[opening], &mut |_| Ok(())).expect("its end");

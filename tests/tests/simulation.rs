@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
 
 use lab::{
-    Action, EtcdBug, Frame, InProcess, InjectedBug, Lab, LabEvent, MemberBug, ProcessAction,
-    SessionOptions, SimBug, SimOptions, SimReport, WorldOptions, simulate, simulate_with_bug,
+    Action, Frame, InProcess, InjectedBug, Lab, LabEvent, MemberBug, ProcessAction, SessionOptions,
+    SimOptions, SimReport, WorldOptions, simulate,
 };
 use test_support::{daily_shares, sample};
 
@@ -188,11 +188,15 @@ fn injected_member_bugs_are_found() {
     }
 }
 
+fn with_bug(options: SimOptions, bug: MemberBug) -> SimOptions {
+    SimOptions { planted: Some(InjectedBug::Member(bug)), ..options }
+}
+
 #[test]
 fn delays_expose_a_read_retry_with_the_same_context() {
     let options = SimOptions::new(758, 30 * SECOND_US);
     let fired =
-        failures_by_checker(&[simulate_with_bug(options, Some(SimBug::ReadRetrySameContext))]);
+        failures_by_checker(&[simulate(with_bug(options, MemberBug::ReadRetrySameContext))]);
     assert!(fired.contains_key("linearizable history"), "{fired:?}");
     assert_eq!(simulate(options).failures, Vec::<String>::new());
 }
@@ -200,17 +204,17 @@ fn delays_expose_a_read_retry_with_the_same_context() {
 #[test]
 fn stress_exposes_etcds_old_bugs_in_leases_watches_and_recovery() {
     for (bug, seed, checker) in [
-        (EtcdBug::LeaseBeforeApply, 9, "lease rules"),
-        (EtcdBug::LessorPromotedEarly, 365, "lease rules"),
-        (EtcdBug::StalledLeaderRenews, 137, "lease rules"),
-        (EtcdBug::ForceNewClusterAtWalCommit, 515, "equal states"),
+        (MemberBug::LeaseBeforeApply, 9, "lease rules"),
+        (MemberBug::LessorPromotedEarly, 365, "lease rules"),
+        (MemberBug::StalledLeaderRenews, 137, "lease rules"),
+        (MemberBug::ForceNewClusterAtWalCommit, 515, "equal states"),
         // Each of these is close to a case that its checker excuses.
-        (EtcdBug::ProgressBeforeEvents, 14, "watch guarantees"),
-        (EtcdBug::CompactionDropsTombstones, 7, "watch guarantees"),
-        (EtcdBug::RevokedIdStaysExpired, 8, "lease rules"),
+        (MemberBug::ProgressBeforeEvents, 14, "watch guarantees"),
+        (MemberBug::CompactionDropsTombstones, 7, "watch guarantees"),
+        (MemberBug::RevokedIdStaysExpired, 8, "lease rules"),
     ] {
         let options = SimOptions::new(seed, 30 * SECOND_US);
-        let fired = failures_by_checker(&[simulate_with_bug(options, Some(SimBug::Etcd(bug)))]);
+        let fired = failures_by_checker(&[simulate(with_bug(options, bug))]);
         assert!(fired.contains_key(checker), "{bug:?}: {fired:?}");
         assert_eq!(simulate(options).failures, Vec::<String>::new());
     }
@@ -313,7 +317,9 @@ const REPORTING_CHECKERS: [(&str, &str); 3] = [
 
 #[test]
 fn injected_bugs_are_found_on_machines() {
-    let all = InjectedBug::all();
+    // The past bugs of etcd come last, and have tests of their own.
+    let mut all = InjectedBug::all();
+    all.truncate(all.len() - 8);
     let known: Vec<&str> = all.iter().map(|(name, _)| name.as_str()).collect();
     assert_eq!(EXPOSING_SEEDS.map(|(name, _)| name).to_vec(), known);
     let run = |seed| SimOptions { machines: true, ..SimOptions::new(seed, 30 * SECOND_US) };
@@ -339,7 +345,10 @@ fn injected_bugs_are_found_on_machines() {
 fn settled_cluster(seed: u64, torn: bool) -> InProcess {
     let options = SessionOptions { seed, ..SessionOptions::default() };
     let world = WorldOptions { crash_keeps_torn_tail: torn, ..WorldOptions::new(seed) };
-    let mut run = InProcess::new(Lab::with_world(options, world).expect("good options"));
+    let mut run = InProcess::new(
+        Lab::with_hosts(lab::LabConfig { world, ..lab::LabConfig::new(options) })
+            .expect("good options"),
+    );
     run.run_until(5 * SECOND_US);
     assert!(run.lab().world().is_settled(None), "seed {seed}: not settled after 5 s");
     run
@@ -348,7 +357,7 @@ fn settled_cluster(seed: u64, torn: bool) -> InProcess {
 fn act_on_all_members(run: &mut InProcess, kind: ProcessAction) {
     for number in 1..=3 {
         let action = Action::Member { kind, member: format!("m{number}") };
-        run.lab_mut().act(&action).expect("it applies to every member");
+        run.lab_mut().try_act(&action).expect("it applies to every member");
     }
 }
 
@@ -429,7 +438,7 @@ fn crash_during_put(seed: u64, torn: bool, events: usize) -> Option<PutOutcome> 
     let mut run = settled_cluster(seed, torn);
     let durable_before = durable_bytes(&run);
     let unsynced_before = unsynced_bytes(&run);
-    let exec = run.lab_mut().exec("client", "etcdctl put name Alice").expect("a host");
+    let exec = run.lab_mut().try_exec("client", "etcdctl put name Alice").expect("a host");
     let until = run.lab().now() + CRASH_WINDOW_US;
     run.set_width_us(1);
     for _ in 0..events {

@@ -19,7 +19,7 @@ use crate::built_in_scene;
 fn run_until(scene: &Scene, time_ms: u64) -> InProcess {
     let setup = scene.run.needs_kubernetes().then(|| built_in_scene(KUBERNETES_SCENE));
     let log = scene.run.log(setup.as_ref());
-    let mut run = InProcess::new(Lab::new(log.options.clone()).expect("good options"));
+    let mut run = InProcess::new(Lab::try_new(log.options.clone()).expect("good options"));
     run.replay(&log.until(log.moment_at(time_ms * 1000)));
     run
 }
@@ -312,7 +312,7 @@ fn each_sentence_about_the_registry_is_true_of_its_keys() {
     let mut read_at = |scene: &Scene, time_ms: u64| {
         while let Some(input) = inputs.next_if(|it| it.time_us < time_ms * 1000) {
             run.run_until(input.time_us);
-            run.lab_mut().apply(input.what.clone()).expect("it is accepted");
+            run.lab_mut().try_apply(input.what.clone()).expect("it is accepted");
         }
         run.run_until(time_ms * 1000);
         Sources::read(&run, scene)

@@ -7,7 +7,10 @@ use serde_json::{Value, json};
 /// A sample of the first version of the result format.
 fn sample_result(name: &str) -> Value {
     let root = std::env::var("CARGO_MANIFEST_DIR").expect("cargo sets it");
-    json!(std::fs::read_to_string(format!("{root}/promises/1583e09f/{name}")).expect("a sample"))
+    json!(
+        std::fs::read_to_string(format!("{root}/stored/assignments/1583e09f/{name}"))
+            .expect("a sample")
+    )
 }
 
 fn testid_selector(testid: &str) -> String {

@@ -15,7 +15,7 @@ pub(crate) struct Terminal {
 
 impl Terminal {
     pub(crate) fn new(options: SessionOptions) -> Terminal {
-        let mut session = InProcess::new(Lab::new(options).expect("valid options"));
+        let mut session = InProcess::new(Lab::try_new(options).expect("valid options"));
         session.run_until(3_000_000);
         Terminal { session, downloads: Vec::new() }
     }
@@ -34,7 +34,7 @@ impl Terminal {
     }
 
     fn submit_input(&mut self, input: SessionInput) -> u64 {
-        match self.session.lab_mut().apply(input) {
+        match self.session.lab_mut().try_apply(input) {
             Ok(Applied::Started(exec)) => exec,
             other => panic!("not started: {other:?}"),
         }

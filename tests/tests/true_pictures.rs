@@ -58,7 +58,7 @@ fn generate(seed: u64) -> (InProcess, String) {
         ..SessionOptions::default()
     };
     let options = SessionOptions { seed, ..scene.as_ref().map_or(plain, |it| it.options.clone()) };
-    let mut run = InProcess::new(Lab::new(options).expect("good options"));
+    let mut run = InProcess::new(Lab::try_new(options).expect("good options"));
     exec(&mut run, scene.as_ref().map_or("true", |it| &it.script));
     exec(&mut run, "sleep 3");
 
@@ -189,7 +189,7 @@ fn check_session(seed: u64, found: &mut BTreeSet<String>) -> [usize; 2] {
         .flat_map(|it| &it.steps)
         .map(|it| it.state.time_us)
         .chain(deaths.iter().map(|it| it.1));
-    let mut again = InProcess::new(Lab::new(log.options.clone()).expect("good options"));
+    let mut again = InProcess::new(Lab::try_new(log.options.clone()).expect("good options"));
     let mut truths = BTreeMap::new();
     for time_us in BTreeSet::from_iter(times.flat_map(|it| [it.saturating_sub(1), it])) {
         again.replay(&log.until(log.moment_at(time_us)));

@@ -8,7 +8,7 @@ const COMMAND_US_MAX: u64 = 60_000_000;
 
 fn start_session() -> InProcess {
     let options = SessionOptions { seed: 1, v2: true, ..SessionOptions::default() };
-    let mut session = InProcess::new(Lab::new(options).expect("a session"));
+    let mut session = InProcess::new(Lab::try_new(options).expect("a session"));
     session.run_to_first_leader(60_000_000).expect("a leader");
     session.run_until(session.lab().now() + 1_000_000);
     session

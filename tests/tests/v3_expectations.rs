@@ -38,7 +38,7 @@ impl CaseRunner {
         };
         // Cases that specify a cluster size use all endpoints.
         let asks_all = case["cluster"]["size"].is_u64();
-        let mut session = InProcess::new(Lab::new(options).expect("a session"));
+        let mut session = InProcess::new(Lab::try_new(options).expect("a session"));
         session.run_to_first_leader(60_000_000).expect("a leader");
         // etcd allows membership changes only after peers have been connected for five seconds.
         session.run_until(session.lab().now() + 7_000_000);

@@ -104,7 +104,7 @@ fn pasted_logs_get_a_history_and_only_certain_answers_are_marked() {
 #[test]
 fn a_link_to_a_moment_opens_in_a_tab_that_has_played_the_same_position() {
     let lab = LabPage::start();
-    let link = include_str!("../promises/e466fabf/data/played.link").trim();
+    let link = include_str!("../stored/sessions/e466fabf/played.link").trim();
     let link = &link[link.find('?').unwrap()..];
     lab.open(link.split('#').next().unwrap());
     wait_for_moves(&lab, 0);

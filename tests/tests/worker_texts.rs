@@ -38,7 +38,7 @@ fn every_reason_that_a_drill_gives_at_its_start_or_after_a_wrong_way_has_a_templ
 #[test]
 fn every_event_of_elections_and_faults_has_a_template() {
     let options = SessionOptions { profile: "3.7".into(), ..SessionOptions::default() };
-    let mut session = InProcess::new(Lab::new(options).unwrap());
+    let mut session = InProcess::new(Lab::try_new(options).unwrap());
     session.run_to_first_leader(LINE_US_MAX).expect("a leader");
     let mut events = BTreeMap::new();
     for line in [

@@ -144,16 +144,6 @@ for (const heading of document.querySelectorAll('article > [id]:not(h1)')) {
   heading.append(Object.assign(create('a', '', 'anchor'), { href: `#${heading.id}`, ariaLabel: 'Link to this section' }));
 }
 
-// Earlier versions had the sections of these pages in using.html, and other sites link to them there.
-if (/\/using(\.html)?$/.test(location.pathname) && location.hash && !document.getElementById(location.hash.slice(1))) {
-  if (location.hash === '#editing-files') location.replace('editor.html');
-  const urls = ['views', 'reference', 'troubleshooting'].map((name) => `${name}.html${location.hash}`);
-  (sections = loadSections()).then((all) => {
-    const moved = all.find(({ url }) => urls.includes(url));
-    if (moved) location.replace(moved.url);
-  }, () => (sections = null));
-}
-
 // Code blocks
 
 const STRING = /"(?:\\.|[^"\\\n])*"|(?<![\w&<])'[^'\n]*'/;

@@ -107,7 +107,7 @@ pub(crate) enum Input {
     },
     Action(Action),
     /// See [`crate::session::handle::Request::Intervene`].
-    Intervention(String),
+    Intervention(frame::board::Command),
     /// A file for the terminal's working directory.
     Upload {
         host: String,

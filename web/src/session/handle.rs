@@ -19,7 +19,7 @@ pub(crate) enum Request {
     /// Acts on the cluster, and echoes the command.
     Act(Action),
     /// Plays a `lab` command at once, even while time is paused.
-    Intervene(String),
+    Intervene(frame::board::Command),
     /// Lets these members' election timeouts run out, and shows their requests.
     TimeOut(String),
     /// Runs to a message's arrival, and on until its receiver has answered.

@@ -60,6 +60,10 @@ pub(crate) struct Params {
     pub(crate) warnings: Vec<String>,
 }
 
+/// With the default seed, the first failover happens to be a split vote, which is rare and would
+/// mislead a visitor.
+const FRONT_PAGE_SEED: u64 = 4;
+
 /// A lesson, and where in it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct LessonLink {
@@ -107,6 +111,9 @@ pub(crate) fn parse(search: &str) -> Params {
         }
     }
     params.is_front_page &= params.is_bare || params.is_simple;
+    if params.is_front_page {
+        params.options.seed = FRONT_PAGE_SEED;
+    }
     params.puzzle.take_if(|_| params.story.is_some());
     if params.story.is_some() || params.puzzle.is_some() {
         (params.lesson, params.drill, params.scene) = (None, None, None);

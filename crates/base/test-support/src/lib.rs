@@ -36,6 +36,29 @@ pub fn read_recording(name: &str) -> String {
         .unwrap_or_else(|error| panic!("cannot read tests/{name}: {error}"))
 }
 
+/// The files of this name that earlier versions wrote, in `tests/stored/FORMAT/COMMIT/`.
+///
+/// # Panics
+/// If there is none.
+pub fn stored_files(name: &str) -> Vec<PathBuf> {
+    let entries = |dir: PathBuf| std::fs::read_dir(dir).into_iter().flatten().flatten();
+    let commits = entries(workspace_path("tests/stored")).flat_map(|format| entries(format.path()));
+    let mut files = Vec::from_iter(commits.map(|it| it.path().join(name)).filter(|it| it.exists()));
+    assert!(!files.is_empty(), "tests/stored has no {name}");
+    files.sort();
+    files
+}
+
+/// The file of this name that the same commit wrote as `other`, in any format.
+///
+/// # Panics
+/// If there is none.
+pub fn stored_file_beside(other: &Path, name: &str) -> PathBuf {
+    let commit = |file: &Path| Some(file.parent()?.file_name()?.to_owned());
+    let found = stored_files(name).into_iter().find(|it| commit(it) == commit(other));
+    found.unwrap_or_else(|| panic!("no {name} goes with {}", other.display()))
+}
+
 /// The directory of other projects' test tables, which may not exist.
 pub fn external_dir() -> PathBuf {
     let dir = std::env::var_os(EXTERNAL_VARIABLE).map(PathBuf::from);

@@ -208,7 +208,7 @@ fn an_exam_is_never_combined_with_other_items() {
 
 macro_rules! promised {
     ($file:literal) => {
-        include_str!(concat!("../../../../tests/promises/1583e09f/", $file))
+        include_str!(concat!("../../../../tests/stored/assignments/1583e09f/", $file))
     };
 }
 
@@ -244,8 +244,8 @@ fn links_and_results_of_version_1_stay_readable() {
 
 #[test]
 fn links_and_results_with_a_puzzle_stay_readable() {
-    let link = include_str!("../../../../tests/promises/552d11cd/assignment.txt");
-    let result = include_str!("../../../../tests/promises/552d11cd/result.txt");
+    let link = include_str!("../../../../tests/stored/assignments/552d11cd/assignment.txt");
+    let result = include_str!("../../../../tests/stored/assignments/552d11cd/result.txt");
     let assignment = Assignment::from_code(link.split_once('=').unwrap().1).unwrap();
     assert_eq!(assignment.items, [Item::Puzzle("figure-8".into())]);
     let mut collection = Collection::default();

@@ -79,8 +79,8 @@ impl Pattern {
             });
         }
 
-        let near_miss = || find(&|_, goal| ReasonKind::NearMiss.is_of(goal));
-        let other = || find(&|_, goal| !ReasonKind::Vague.is_of(goal)).unwrap_or(first_unmet);
+        let near_miss = || find(&|_, goal| goal.kind == Some(ReasonKind::NearMiss));
+        let other = || find(&|_, goal| goal.kind != Some(ReasonKind::Vague)).unwrap_or(first_unmet);
         let at = undone.or_else(near_miss).or_else(|| (!holds("first-step")).then(other))?;
         let goal = &evaluation.goals[at];
         let own = self.goals.get(at).map(|it| &it.feedback);
@@ -91,7 +91,7 @@ impl Pattern {
             goal: at,
             sentence: sentence.unwrap_or_else(|| Sentence::verbatim(&goal.reason)),
             needs_reset: undone.is_some(),
-            is_vague: ReasonKind::Vague.is_of(goal),
+            is_vague: goal.kind == Some(ReasonKind::Vague),
         })
     }
 }
@@ -116,6 +116,7 @@ mod tests {
         let pattern = built_in_patterns().into_iter().find(|it| it.id == "lease-put").unwrap();
         let goal = |sentence: Option<Sentence>| GoalView {
             met: sentence.is_none(),
+            kind: (sentence == Some("near b".into())).then_some(ReasonKind::NearMiss),
             reason: sentence.as_ref().map(ToString::to_string).unwrap_or_default(),
             sentence,
             ..GoalView::default()
@@ -132,11 +133,11 @@ mod tests {
     #[test]
     fn the_most_telling_reason_is_chosen_and_a_right_first_step_gets_none() {
         let plain = || [Some("a".into()), Some("b".into())];
-        let near = || [Some("a".into()), Some(ReasonKind::NearMiss.mark("b".into()))];
+        let near = || [Some("a".into()), Some("near b".into())];
         assert_eq!(feedback([None, None], &["mistake-0"]), None);
         assert_eq!(feedback(plain(), &[]).unwrap(), "a");
         assert_eq!(feedback(plain(), &["first-step"]), None);
-        assert_eq!(feedback(near(), &["first-step"]).unwrap(), "b");
+        assert_eq!(feedback(near(), &["first-step"]).unwrap(), "near b");
         assert_eq!(feedback(plain(), &["was-met-1"]).unwrap(), "b. Reset the drill to start again");
         assert!(feedback(near(), &["mistake-0"]).unwrap().starts_with("the lease exists"));
     }

@@ -2,12 +2,13 @@
 //!
 //! A reason is about the learner's closest attempt, and names one difference (`differences`).
 
-use host_query::{ClientEvent, ClientEventKind, ReasonKind, Value};
+use host_query::{ClientEvent, ClientEventKind, Value};
 use primitives::{Sentence, fill};
 
 use crate::Facts;
 use crate::differences::{self, subcommand};
 use crate::eval::count_value;
+use crate::reasons::Reason;
 use crate::terms::{Call, Function};
 
 /// Longer signs come first, because they contain the shorter ones.
@@ -108,7 +109,7 @@ impl Call {
     }
 
     /// Why nothing matches. `None` if something does.
-    pub(crate) fn no_event_reason(&self, facts: &Facts<'_>) -> Option<Sentence> {
+    pub(crate) fn no_event_reason(&self, facts: &Facts<'_>) -> Option<Reason> {
         if !self.matching_events(facts).is_empty() {
             return None;
         }
@@ -131,15 +132,15 @@ impl Call {
         };
         Some(match (unmet.filter(|it| !is_about_result(it)), failure_reason(attempt), unmet) {
             (Some(unmet), ..) | (None, None, Some(unmet)) => differences::describe(attempt, unmet),
-            (None, Some(failure), _) => ReasonKind::NearMiss.mark(failure),
+            (None, Some(failure), _) => Reason::near_miss(failure),
             (None, None, None) => {
-                fill("{0} did not fail as the task expects", &[&subcommand(attempt)])
+                fill("{0} did not fail as the task expects", &[&subcommand(attempt)]).into()
             }
         })
     }
 
     /// The reason if the learner has not used the call's method or subcommand.
-    fn other_command_reason(&self, facts: &Facts<'_>) -> Sentence {
+    fn other_command_reason(&self, facts: &Facts<'_>) -> Reason {
         let other = |event| {
             fill("this goal needs another command or flag than your {0}", &[&subcommand(event)])
         };
@@ -150,11 +151,11 @@ impl Call {
                 .last()
                 .filter(|it| it.code != 0 && it.line.contains("etcd"));
             return match (self.events(facts).next_back(), failed) {
-                (Some(event), _) => other(event),
+                (Some(event), _) => other(event).into(),
                 (None, Some(it)) => {
-                    fill("the last command failed with exit status {0}", &[&it.code])
+                    fill("the last command failed with exit status {0}", &[&it.code]).into()
                 }
-                (None, None) => ReasonKind::Vague.mark(if self.function == Function::Received {
+                (None, None) => Reason::vague(if self.function == Function::Received {
                     fill("etcd has received no request yet", &[])
                 } else {
                     fill("no valid etcdctl command has run yet", &[])
@@ -167,7 +168,7 @@ impl Call {
         let refusal = facts.situation.client_events.iter().rfind(is_its_request);
         let failure =
             failure_reason(command).map(|it| refusal.and_then(failure_reason).unwrap_or(it));
-        failure.unwrap_or_else(|| other(command))
+        failure.unwrap_or_else(|| other(command)).into()
     }
 
     /// The reason for a negated call that matches.

@@ -3,10 +3,11 @@
 //! A sentence names a wrong value, and the right one if it is data such as a key or a TTL. It
 //! describes a missing flag by its purpose, because the flag is the solution.
 
-use host_query::{CheckContext, ClientEvent, ClientEventKind, ReasonKind};
+use host_query::{CheckContext, ClientEvent, ClientEventKind};
 use primitives::{Sentence, fill, texts};
 
 use crate::clients::{Condition, values};
+use crate::reasons::Reason;
 use crate::reasons::abbreviate;
 
 const VALUE_CHARS_MAX: usize = 80;
@@ -76,7 +77,7 @@ fn find_noun(table: &[(&str, &'static str)], field: &str) -> Option<Sentence> {
 }
 
 /// `condition` must not hold for the event.
-pub(crate) fn describe(event: &ClientEvent, condition: &Condition<'_>) -> Sentence {
+pub(crate) fn describe(event: &ClientEvent, condition: &Condition<'_>) -> Reason {
     let Condition { field, sign, operand } = *condition;
     let is_secret = field.contains("password") || field == "body" || event.name == "user add";
     let shown = |value: &str| match value.split_once(':') {
@@ -120,7 +121,7 @@ pub(crate) fn describe(event: &ClientEvent, condition: &Condition<'_>) -> Senten
         }
         (_, "!") if is_flag => fill("{0} does not belong in this command", &[&flag]),
         _ if actual.is_empty() && noun.is_none() => {
-            return ReasonKind::Vague.mark(fill("an option is missing", &[]));
+            return Reason::vague(fill("an option is missing", &[]));
         }
         _ if actual.is_empty() => fill("{subject} is missing from your command", &[]),
         ("password" | "body" | "prevExist", _) => fill("{subject} is not the one in the task", &[]),
@@ -135,7 +136,7 @@ pub(crate) fn describe(event: &ClientEvent, condition: &Condition<'_>) -> Senten
     // A command's flag is one that the learner has typed, so it is no secret.
     let is_typed = event.kind == ClientEventKind::Command && data.is_none() && !actual.is_empty();
     let subject = noun.filter(|_| !is_typed).unwrap_or_else(|| Sentence::verbatim(&flag));
-    ReasonKind::NearMiss.mark(sentence.with("subject", subject))
+    Reason::near_miss(sentence.with("subject", subject))
 }
 
 /// Adds to the reason for a missing key what the learner's last command did instead.

@@ -6,6 +6,7 @@ use primitives::{Role, Status};
 use primitives::{Sentence, fill};
 
 use crate::differences::explain_missing_key;
+use crate::reasons::Reason;
 use crate::terms::{Call, Function, Term};
 use crate::traffic::Traffic;
 use crate::{Facts, format_value, given, range, reasons};
@@ -50,7 +51,7 @@ impl Check {
     }
 
     /// `Ok` if the check is met, otherwise the reason.
-    pub(crate) fn evaluate(&self, facts: &Facts<'_>) -> Result<(), Sentence> {
+    pub(crate) fn evaluate(&self, facts: &Facts<'_>) -> Result<(), Reason> {
         match self {
             Check::All(checks) => checks.iter().try_for_each(|check| check.evaluate(facts)),
             Check::Any(checks) => {
@@ -69,13 +70,13 @@ impl Check {
                     is_one_attempt |= call.is_about_clients() || call.function == Function::Given;
                 });
                 if is_one_attempt {
-                    reasons.sort_by_key(|reason| !ReasonKind::NearMiss.is_on(reason));
+                    reasons.sort_by_key(|reason| reason.kind != Some(ReasonKind::NearMiss));
                     reasons.truncate(1);
                 }
                 Err(reasons
                     .into_iter()
                     .rev()
-                    .reduce(|rest, it| reasons::join(it, rest))
+                    .reduce(|rest, it| reasons::join(it.sentence, rest.sentence).into())
                     .unwrap_or_default())
             }
             // If a check cannot be evaluated, neither it nor its negation holds.
@@ -86,12 +87,14 @@ impl Check {
                         let value = term.evaluate(facts)?;
                         let forbidden =
                             term.client_call().and_then(|it| it.forbidden_event_reason(facts));
-                        Err(forbidden.unwrap_or_else(|| reasons::still_true_reason(term, &value)))
+                        Err(forbidden
+                            .unwrap_or_else(|| reasons::still_true_reason(term, &value))
+                            .into())
                     }
-                    (Ok(()), _) => Err(fill("this condition must be false: {0}", &[text])),
+                    (Ok(()), _) => Err(fill("this condition must be false: {0}", &[text]).into()),
                 }
             }
-            Check::Not(..) => Err(NO_RUNNING_MEMBER.into()),
+            Check::Not(..) => Err(Sentence::from(NO_RUNNING_MEMBER).into()),
             Check::Truthy(term) => {
                 let value = term.evaluate(facts)?;
                 if is_truthy(&value) {
@@ -109,7 +112,7 @@ impl Check {
                             && facts.situation.looked.is_none()
                             && !is_manual(facts.situation) =>
                     {
-                        NO_RUNNING_MEMBER.into()
+                        Sentence::from(NO_RUNNING_MEMBER).into()
                     }
                     _ => reason,
                 })
@@ -152,7 +155,7 @@ pub(crate) fn is_truthy(value: &Value) -> bool {
     }
 }
 
-fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), Sentence> {
+fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), Reason> {
     let value = left.evaluate(facts)?;
     let other = right.evaluate(facts)?;
     let is_met = |value: &Value| match right {
@@ -174,7 +177,7 @@ fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), S
     }
     Err(match (left.client_call().map(|call| call.field), op) {
         (Some("first" | "last"), _) => {
-            ReasonKind::NearMiss.mark(fill("the steps did not happen in the required order", &[]))
+            Reason::near_miss(fill("the steps did not happen in the required order", &[]))
         }
         (_, Op::Matches) => reasons::no_match_reason(left, &value),
         _ => {
@@ -183,8 +186,8 @@ fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), S
                 matches!(it.function, Function::Key | Function::Node) && it.field.is_empty()
             };
             match left.call().filter(is_key).filter(|_| value == Value::None) {
-                Some(call) => explain_missing_key(facts.situation, call.arg(0), reason),
-                None => reason,
+                Some(call) => explain_missing_key(facts.situation, call.arg(0), reason).into(),
+                None => reason.into(),
             }
         }
     })
@@ -237,7 +240,7 @@ impl Term {
     }
 
     /// If the term is about requests or commands and none matches, the reason.
-    fn no_event_reason(&self, facts: &Facts<'_>) -> Option<Sentence> {
+    fn no_event_reason(&self, facts: &Facts<'_>) -> Option<Reason> {
         self.client_call()?.no_event_reason(facts)
     }
 

@@ -4,12 +4,13 @@
 
 use std::cmp::Ordering;
 
-use host_query::{CommandResult, ReasonKind, Value};
+use host_query::{CommandResult, Value};
 use primitives::{Sentence, fill};
 
 use crate::Facts;
 use crate::eval::lossy_string;
 use crate::host::is_literal_echo;
+use crate::reasons::Reason;
 use crate::reasons::abbreviate;
 
 const ANSWER_FILE: &str = "/root/answer.txt";
@@ -64,7 +65,7 @@ pub(crate) fn check(
     facts: &Facts<'_>,
     is_right: &dyn Fn(&Value) -> bool,
     answer: Option<&str>,
-) -> Result<(), Sentence> {
+) -> Result<(), Reason> {
     let words = |text: &str| Vec::from_iter(text.split_whitespace()).join(" ");
     let mut all = candidates(facts);
     all.retain(|candidate| !candidate.text.trim().is_empty());
@@ -81,11 +82,11 @@ pub(crate) fn check(
     };
     Err(match (result.filter(is_silent), all.last()) {
         (Some(result), _) if result.code != 0 => {
-            fill("the last command failed with exit status {0}", &[&result.code])
+            fill("the last command failed with exit status {0}", &[&result.code]).into()
         }
-        (Some(_), _) => fill("the last command printed nothing", &[]),
-        (None, None) => ReasonKind::Vague.mark(fill("you have not given an answer", &[])),
-        (None, Some(last)) => wrong_answer_reason(last, answer),
+        (Some(_), _) => fill("the last command printed nothing", &[]).into(),
+        (None, None) => Reason::vague(fill("you have not given an answer", &[])),
+        (None, Some(last)) => wrong_answer_reason(last, answer).into(),
     })
 }
 

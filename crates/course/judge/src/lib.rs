@@ -212,7 +212,8 @@ impl StepEvaluator {
         let look = self.key_query();
         let facts = Facts { situation, key_query: &look, files };
         let goals = self.goals.iter().map(|(goal, check)| {
-            let reason = check.evaluate(&facts).err();
+            let (reason, kind) =
+                check.evaluate(&facts).err().map(|it| (it.sentence, it.kind)).unzip();
             let met = reason.is_none();
             let text = |reason: &primitives::Sentence| match goal.because.as_str() {
                 "" => reason.to_string(),
@@ -225,6 +226,7 @@ impl StepEvaluator {
                 met,
                 reason: reason.as_ref().map(text).unwrap_or_default(),
                 sentence: reason.filter(|_| goal.because.is_empty()),
+                kind: kind.flatten().filter(|_| goal.because.is_empty()),
             }
         });
         let saves = self.saves.iter().map(|(name, check)| (name.clone(), check.value(&facts)));

@@ -16,6 +16,29 @@ use crate::terms::{Call, Function, Term};
 const VALUE_CHARS_MAX: usize = 80;
 
 /// The subject of a term, such as `key /a`.
+/// Why a check is not met.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Reason {
+    pub(crate) sentence: Sentence,
+    pub(crate) kind: Option<ReasonKind>,
+}
+
+impl Reason {
+    pub(crate) fn near_miss(sentence: Sentence) -> Reason {
+        Reason { sentence, kind: Some(ReasonKind::NearMiss) }
+    }
+
+    pub(crate) fn vague(sentence: Sentence) -> Reason {
+        Reason { sentence, kind: Some(ReasonKind::Vague) }
+    }
+}
+
+impl From<Sentence> for Reason {
+    fn from(sentence: Sentence) -> Reason {
+        Reason { sentence, kind: None }
+    }
+}
+
 fn describe_term(term: &Term) -> Sentence {
     let call = match term {
         Term::Call(call) => call,
@@ -193,15 +216,15 @@ fn missing_reason(term: &Term) -> Sentence {
 }
 
 /// A term that should hold and does not.
-pub(crate) fn unmet_reason(term: &Term, value: &Value) -> Sentence {
+pub(crate) fn unmet_reason(term: &Term, value: &Value) -> Reason {
     let Term::Call(call) = term else {
-        return format!("{} is not true", describe_term(term)).into();
+        return Sentence::from(format!("{} is not true", describe_term(term))).into();
     };
     if *value == Value::None {
-        return missing_reason(term);
+        return missing_reason(term).into();
     }
     let arg = call.arg(0);
-    match call.function {
+    Reason::from(match call.function {
         Function::Absent => {
             about(named(texts("key {name}"), arg), fill("{subject} is still there", &[]))
         }
@@ -269,12 +292,12 @@ pub(crate) fn unmet_reason(term: &Term, value: &Value) -> Sentence {
         | Function::Printed
         | Function::Quote
         | Function::Told
-        | Function::Running => not_run_reason(call),
+        | Function::Running => return not_run_reason(call),
         Function::Watchers => format!("there is no watch on {arg}").into(),
         Function::Events => fill("no watch has received an event under {0} yet", &[&arg]),
         Function::Count if !arg.is_empty() => fill("the number of keys under {0} is 0", &[&arg]),
         _ => format!("{} is {}", describe_term(term), format_value(value)).into(),
-    }
+    })
 }
 
 /// A term that should not hold and does.
@@ -327,7 +350,7 @@ pub(crate) fn still_true_reason(term: &Term, value: &Value) -> Sentence {
     }
 }
 
-fn not_run_reason(call: &Call) -> Sentence {
+fn not_run_reason(call: &Call) -> Reason {
     let pattern = call.pattern.as_ref().map_or("", |pattern| &pattern.source);
     // Do not show regular expression syntax such as `\\b` or `.*` to learners.
     let is_plain = !pattern.contains(['\\', '.', '*', '+', '?', '(', '[', '{', '|', '^', '$']);
@@ -337,26 +360,26 @@ fn not_run_reason(call: &Call) -> Sentence {
         ("no such command".to_string(), "the expected output")
     };
     let on_machine = on_machine(call);
-    match (call.function, call.arg(0)) {
+    Reason::from(match (call.function, call.arg(0)) {
         (Function::Running, _) => format!("{command} is running{on_machine}").into(),
         (Function::Out | Function::Printed | Function::Told, _) => {
             format!("no command has printed {text}{on_machine} yet").into()
         }
         (_, "rc!=0") => format!("{command} has failed yet").into(),
         (_, "rc==0") if is_plain => fill("no command with {0} has succeeded yet", &[&pattern]),
-        (_, "rc==0") => ReasonKind::Vague.mark(fill("no such command has succeeded yet", &[])),
+        (_, "rc==0") => return Reason::vague(fill("no such command has succeeded yet", &[])),
         _ if is_plain => fill("no command with {0} has finished yet", &[&pattern]),
-        _ => ReasonKind::Vague.mark(fill("no such command has finished yet", &[])),
-    }
+        _ => return Reason::vague(fill("no such command has finished yet", &[])),
+    })
 }
 
-pub(crate) fn no_match_reason(term: &Term, value: &Value) -> Sentence {
+pub(crate) fn no_match_reason(term: &Term, value: &Value) -> Reason {
     let template = texts(match value {
-        Value::None => return missing_reason(term),
+        Value::None => return missing_reason(term).into(),
         _ if is_empty(value) => "{subject} is empty, which is not in the expected format",
         _ => "{subject} is {0}, which is not in the expected format",
     });
-    ReasonKind::Vague.mark(with_actual(term, value, fill(template, &[&abbreviate_value(value)])))
+    Reason::vague(with_actual(term, value, fill(template, &[&abbreviate_value(value)])))
 }
 
 /// A comparison that does not hold.

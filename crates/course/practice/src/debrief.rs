@@ -69,8 +69,9 @@ pub fn timeline(
                 Event::Paged
             }
             SessionInput::StepPassed => Event::Resolved,
-            key if key.is_suspend() => continue,
-            action @ (SessionInput::Exec { .. } | SessionInput::Act(_)) => {
+            action @ (SessionInput::Exec { .. }
+            | SessionInput::Act(_)
+            | SessionInput::Intervention(_)) => {
                 Event::Command(action.command().unwrap_or_default())
             }
             _ => continue,

@@ -40,6 +40,8 @@ pub struct TlsInfo {
     pub cert: Vec<u8>,
     /// `--key-file`: PEM.
     pub key: Vec<u8>,
+    /// `--client-cert-file`: PEM. The HTTP gateway presents it instead of `cert`.
+    pub gateway_cert: Option<Vec<u8>>,
     /// `--trusted-ca-file`: PEM. If set, clients must present a certificate.
     pub trusted_ca: Option<Vec<u8>>,
     /// `--client-cert-allowed-hostname`, separated by commas: a client certificate must be valid

@@ -40,10 +40,28 @@ pub enum MemberBug {
     LeasesByWallClock,
     /// A watch from a past revision starts at the next event instead.
     WatchWithoutPast,
+
+    // etcd once had most of the following. The issue numbers are its own.
+    /// A ReadIndex request is retried with the same context (issue 20418).
+    ReadRetrySameContext,
+    /// The leader answers for leases before it has applied what is committed (issue 13675).
+    LeaseBeforeApply,
+    /// A new leader answers for leases before it has applied the entries of earlier terms.
+    LessorPromotedEarly,
+    /// A leader whose raft loop has stalled renews leases without asking a quorum (issue 15247).
+    StalledLeaderRenews,
+    /// `--force-new-cluster` cuts the log at the WAL's commit index, even if the database is ahead.
+    ForceNewClusterAtWalCommit,
+    /// In every release, a progress request is answered before the watchers are synced (issue 15220).
+    ProgressBeforeEvents,
+    /// In every release, a compaction drops the tombstones at its own revision (issue 18089).
+    CompactionDropsTombstones,
+    /// An id that a client has asked to revoke stays expired, also for a later lease.
+    RevokedIdStaysExpired,
 }
 
 impl MemberBug {
-    pub const ALL: [MemberBug; 17] = [
+    pub const ALL: [MemberBug; 25] = [
         MemberBug::AckBeforeSync,
         MemberBug::VoteBeforeSync,
         MemberBug::SnapshotWithoutMembers,
@@ -61,6 +79,14 @@ impl MemberBug {
         MemberBug::RemovedStillCounts,
         MemberBug::LeasesByWallClock,
         MemberBug::WatchWithoutPast,
+        MemberBug::ReadRetrySameContext,
+        MemberBug::LeaseBeforeApply,
+        MemberBug::LessorPromotedEarly,
+        MemberBug::StalledLeaderRenews,
+        MemberBug::ForceNewClusterAtWalCommit,
+        MemberBug::ProgressBeforeEvents,
+        MemberBug::CompactionDropsTombstones,
+        MemberBug::RevokedIdStaysExpired,
     ];
 
     /// As a command line names it: `ack-before-sync`.

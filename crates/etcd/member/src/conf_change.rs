@@ -53,7 +53,6 @@ const ADD_LEARNER_NODE: i32 = 3;
 
 impl Change {
     /// The label of the log entry that removes this member.
-    #[doc(hidden)]
     pub fn removal_label(id: u64) -> String {
         format!("remove {id:x}")
     }

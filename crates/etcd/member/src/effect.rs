@@ -1,13 +1,15 @@
-//! The effects of a turn. Unlike [`Output`], these types can grow.
+//! The effects of a turn.
 
 use std::fmt;
+
+use serde::{Deserialize, Serialize};
 
 use crate::{LogEvent, MetricsSample, Output};
 
 /// A result of [`Member::step`](crate::Member::step).
-#[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Effect {
+    /// An effect on peers, clients or the disk, or the end of the process.
     Output(Output),
     /// An event for etcd's log. Only with [`ServerOptions::logs`](crate::ServerOptions::logs).
     Log(LogEvent),
@@ -21,17 +23,29 @@ pub enum Effect {
     Report(Box<raft_rules::Report>),
 }
 
-/// The error behind an [`Output::Fatal`]. It displays as etcd's message.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
+impl Effect {
+    pub fn output(&self) -> Option<&Output> {
+        if let Effect::Output(output) = self { Some(output) } else { None }
+    }
+
+    pub fn output_mut(&mut self) -> Option<&mut Output> {
+        if let Effect::Output(output) = self { Some(output) } else { None }
+    }
+
+    pub fn into_output(self) -> Option<Output> {
+        if let Effect::Output(output) = self { Some(output) } else { None }
+    }
+}
+
+/// The error of an [`Output::Fatal`]. It displays as etcd's message.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FatalError {
     pub kind: FatalKind,
     pub message: String,
 }
 
 /// The cause of a [`FatalError`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum FatalKind {
     /// The member cannot start with its configuration.
     InvalidConfig,
@@ -49,10 +63,12 @@ pub enum FatalKind {
     PeerMessage,
     /// The corruption check found that the member's data differs from its peers'.
     Corruption,
+    /// The member's own code panicked. Only its owner can report that.
+    Panic,
 }
 
 impl FatalKind {
-    pub(crate) fn error(self, message: String) -> FatalError {
+    pub fn error(self, message: String) -> FatalError {
         FatalError { kind: self, message }
     }
 }

@@ -8,9 +8,10 @@ use std::ops::Range;
 use bytes::Bytes;
 use primitives::MessageKind;
 use proto::{Metadata, Status};
+use raft_rules::Control;
 use serde::{Deserialize, Serialize};
 
-use crate::{DiskFile, KeyFiles, MemberConfig};
+use crate::{DiskFile, FatalError, KeyFiles, MemberConfig};
 
 /// One call of one client, unique in the session.
 pub type CallId = u64;
@@ -60,6 +61,8 @@ pub enum Input {
     /// One `--heartbeat-interval` has passed. Only with
     /// [`ServerOptions::has_raft_timer`](crate::ServerOptions::has_raft_timer).
     RaftTick,
+    /// An intervention of the lab, such as a move of manual mode.
+    Control(Control),
 }
 
 /// An effect produced by a member.
@@ -81,7 +84,7 @@ pub enum Output {
     /// The member was removed from the cluster, and its process exits.
     Removed,
     /// The member hit a fatal error, and its process exits.
-    Fatal { reason: String },
+    Fatal(FatalError),
 }
 
 /// How a peer message is drawn.

@@ -43,8 +43,6 @@
 
 mod body;
 mod bootstrap;
-mod bug;
-mod compat;
 mod conf_change;
 mod consensus;
 mod counters;
@@ -58,7 +56,6 @@ mod limits;
 mod log;
 mod member;
 mod offline;
-pub mod order;
 mod outbox;
 mod peer_message;
 mod peers;
@@ -71,17 +68,13 @@ mod version;
 
 pub use auth::{AuthInfo, TokenProvider};
 pub use bootstrap::Bootstrap;
-pub use bug::EtcdBug;
-pub use compat::*;
 pub use conf_change::{Change, Kind as ChangeKind};
 pub use data_dir::{id_on_disk, is_log_file};
 pub use effect::{Effect, FatalError, FatalKind};
 pub use io::{AppliedEntry, CallId, DiskOp, Input, LogDigest, Output, PeerLabel, Trace};
 pub use limits::SHARED_BYTES_MIN;
 pub use member::Member;
-#[doc(hidden)]
 pub use member::inside::read_disk;
-#[doc(hidden)]
 pub use member::manual::{drawn_data_dir, message_contents};
 pub use member::sample::{CounterId, MetricsSample};
 pub use member_config::defaults::TICK_US;
@@ -94,11 +87,9 @@ pub use offline::{
     Backup, CustomV2Content, FileHash, Migrated, Restore, Restored, Schema, backup, corrupt,
     find_custom_v2_content, hash_kv, live_keys, migrate, restore, snapshot_db, without_checksum,
 };
-#[doc(hidden)]
 pub use offline::{database_at, missing_revisions};
 pub use proto::Profile;
 pub use services::HEALTH_WATCH;
-#[doc(hidden)]
 pub use services::{gateway_error, gateway_method};
 pub use state::Membership;
 pub use state::files::defragmented;

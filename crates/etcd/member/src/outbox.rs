@@ -83,10 +83,6 @@ impl Outbox {
         self.fatal.as_ref()
     }
 
-    pub(crate) fn take_fatal(&mut self) -> Option<FatalError> {
-        self.fatal.take()
-    }
-
     pub(crate) fn trace(&mut self, trace: Trace) {
         self.outputs.push(Effect::Output(Output::Trace(trace)));
     }

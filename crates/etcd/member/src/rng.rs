@@ -8,11 +8,6 @@
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{RngCore, SeedableRng};
 
-#[deprecated(note = "renamed to `random_range`")]
-pub use self::random_range as draw_range;
-#[deprecated(note = "renamed to `random_u64`")]
-pub use self::random_u64 as draw;
-
 /// The use of a random value. Each purpose has a separate stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u64)]

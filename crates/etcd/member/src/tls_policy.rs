@@ -117,16 +117,8 @@ pub fn check_allowed(info: &TlsInfo, client: &Certificate) -> Result<(), Rejecti
     }
 }
 
-/// [`TlsInfo`] cannot grow, so the gateway's certificates follow the key, after this line.
-const GATEWAY_MARK: &[u8] = b"\n# --client-cert-file\n";
-
-/// Makes the HTTP gateway present these certificates, in PEM, instead of the listener's own.
-pub fn set_gateway_certificates(info: &mut TlsInfo, pem: &[u8]) {
-    info.key.extend([GATEWAY_MARK, pem].concat());
-}
-
+/// The certificates that the HTTP gateway presents, if they are not the listener's own.
 pub(crate) fn gateway_certificates(info: &TlsInfo) -> Option<Vec<Certificate>> {
-    let at = info.key.windows(GATEWAY_MARK.len()).position(|it| it == GATEWAY_MARK)?;
-    let blocks = pki::pem::parse_blocks(&info.key[at..]);
+    let blocks = pki::pem::parse_blocks(info.gateway_cert.as_ref()?);
     Some(blocks.iter().filter_map(|block| Certificate::parse(&block.bytes).ok()).collect())
 }

@@ -403,9 +403,13 @@ fn start_with_files(disk: Vec<DiskFile>) -> Option<String> {
     let mut op = 0;
     for _ in 0..40 {
         now += 100_000;
-        for output in member.turn(now, std::mem::take(&mut inputs)) {
+        for output in member
+            .step(now, std::mem::take(&mut inputs))
+            .into_iter()
+            .filter_map(member::Effect::into_output)
+        {
             match output {
-                Output::Fatal { reason } => return Some(reason),
+                Output::Fatal(error) => return Some(error.message),
                 Output::Removed | Output::Exited => return None,
                 Output::Disk { op: issued, .. } => op = issued,
                 _ => {}
@@ -506,7 +510,7 @@ proptest! {
         }
         lab.run_for(3 * S);
         for node in &lab.members {
-            if let Some(Output::Fatal { reason }) = &node.exit {
+            if let Some(Output::Fatal(member::FatalError { message: reason, .. })) = &node.exit {
                 let known =
                     ["out of range", "unmarshal", "failed to read", "voters", "restore", "conf change"];
                 prop_assert!(known.iter().any(|text| reason.contains(text)), "{}", reason);

@@ -3,8 +3,7 @@
 //! A report covers a window of revisions and a limited number of keys, so its size does not depend
 //! on the size of the store.
 
-/// Not part of the stable API.
-#[doc(hidden)]
+///
 pub mod inside;
 
 use serde::{Deserialize, Serialize};
@@ -151,6 +150,8 @@ pub struct Lease {
     pub ttl_s: i64,
     /// Only the leader knows the time left.
     pub left_s: Option<i64>,
+    /// The client that was granted it. Only `etcd-lab up` knows clients by name.
+    pub holder: Option<String>,
     /// Its first keys.
     pub keys: Vec<Vec<u8>>,
     pub key_count: u64,

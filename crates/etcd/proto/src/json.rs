@@ -8,8 +8,8 @@ use bytes::Buf;
 use prost::encoding::{WireType, decode_key, decode_varint, encode_key, encode_varint};
 use serde_json::Value;
 
-use crate::base64::{decode_padded, encode_padded};
 use crate::fields::{ENUMS, MESSAGES, METHODS};
+use golang::base64::{decode_padded, encode_padded};
 
 pub(crate) struct Message {
     pub(crate) name: &'static str,

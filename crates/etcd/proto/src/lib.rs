@@ -17,8 +17,6 @@
 //! assert_eq!(put.encode_to_vec(), b"\x0a\x04name\x12\x05Alice");
 //! ```
 
-pub mod base64;
-pub mod date;
 pub mod error;
 pub mod http;
 pub mod json;

@@ -11,8 +11,7 @@ pub use decision::*;
 pub use rule::{Rule, RuleSet};
 
 /// An instruction from a member's owner.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Control {
     /// In manual mode the member's clock stands still, and each turn ends with a [`Report`].
     Configure {

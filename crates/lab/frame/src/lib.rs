@@ -6,13 +6,11 @@
 //!
 //! The messages carry the plain data of lower layers, which this crate re-exports for the page.
 
-mod compat;
 mod load;
 mod message;
 pub mod session;
 
 pub use board;
-pub use compat::*;
 pub use host_query::*;
 pub use key_query::*;
 pub use kube_report::{self as kubernetes, control_plane};

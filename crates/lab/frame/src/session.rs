@@ -7,20 +7,9 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-pub use session_input::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
+pub use session_input::{DIRECT_HOST, LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 
 use crate::{FromLab, HostView, Micros, Step};
-
-#[deprecated(note = "renamed to `SessionInput`")]
-pub use self::SessionInput as What;
-#[deprecated(note = "renamed to `SessionLog`")]
-pub type Log = self::SessionLog;
-#[deprecated(note = "renamed to `RecordedInput`")]
-pub type Recorded = self::RecordedInput;
-
-/// The host of a put or get that is sent without a shell, so that the story need not download one.
-/// No machine can have this name.
-pub const DIRECT_HOST: &str = "(direct)";
 
 /// A request to go to a moment and pause there. Playing on from there applies the remaining inputs
 /// at their times, until the user enters a new one.

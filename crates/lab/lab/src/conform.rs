@@ -14,7 +14,7 @@ use member::MemberConfig;
 use proto::Profile;
 
 use crate::case_pki::CasePki;
-use crate::{InProcess, Lab, Micros, SessionOptions, WorldOptions};
+use crate::{InProcess, Lab, Micros, SessionOptions};
 
 /// A command may take this much virtual time.
 const COMMAND_US_MAX: Micros = 600_000_000;
@@ -360,7 +360,10 @@ fn start_with_m1_leading(wanted: &CaseSettings) -> Result<InProcess, String> {
             options.has_kubernetes = wanted.kube.is_some();
             Box::new(Host::new(HostOptions { terminal: false, ..options }))
         };
-        let lab = Lab::with_console(options, WorldOptions::new(seed), flags, console)?;
+        let lab = Lab::from_config(
+            crate::LabConfig { flags, ..crate::LabConfig::new(options) },
+            console,
+        )?;
         let mut session = InProcess::new(lab);
         session.run_to_first_leader(60_000_000)?;
         if wanted.machines > 0 || session.lab().world().leader() == Some(0) {

@@ -4,12 +4,11 @@ use cluster::{ActorId, HostOutput, Prompt};
 use frame::{CommandEnd, LineReport, ShellPrompt};
 
 use crate::consoles::{ConsoleId, entry_of};
-use crate::{Lab, LabEvent, RawOutput};
+use crate::{Lab, LabEvent};
 
 /// The most output that is kept for a line's [`LabEvent::Done`], or in events that nobody takes. It
 /// is as much as one command may print.
 pub(crate) const KEPT_OUTPUT_BYTES: usize = 128 << 20;
-const LINE_REPORTS_MAX: usize = 64;
 /// The status of a waiting line that will not run, as after Ctrl-C.
 const DISCARDED_STATUS: i32 = 130;
 
@@ -25,10 +24,7 @@ impl Lab {
                 if let Some(step) = self.step.as_mut().filter(|_| !stderr) {
                     step.record_stdout(exec, &text);
                 }
-                if let Some(raw) = &mut self.raw_output {
-                    raw.push(RawOutput { stderr, bytes: text.clone() });
-                }
-                LabEvent::Output { exec, stderr, text: decode_lossy(&text) }
+                LabEvent::Output { exec, stderr, text: decode_lossy(&text), bytes: text }
             }
             HostOutput::Done { exec, code } => {
                 let (exec, abandoned) = self.consoles.finish_line(exec);
@@ -58,6 +54,7 @@ impl Lab {
                 self.consoles.close_entry(exec);
                 self.outputs.remove(&exec);
                 self.entered_us.remove(&exec);
+                self.line_reports.remove(&exec);
                 LabEvent::Taken { exec, by: entry_of(by) }
             }
             HostOutput::Edit { exec, edit, path, text } => {
@@ -69,13 +66,7 @@ impl Lab {
             HostOutput::Download { exec, name, content } => {
                 LabEvent::Download { exec: entry_of(exec), name, content }
             }
-            HostOutput::Hint { exec, tip } => {
-                let exec = entry_of(exec);
-                let text = tip.text.to_string();
-                self.tips.truncate(LINE_REPORTS_MAX);
-                self.tips.insert(0, (exec, tip));
-                LabEvent::Hint { exec, text }
-            }
+            HostOutput::Hint { exec, tip } => LabEvent::Hint { exec: entry_of(exec), tip },
             HostOutput::LineReport { exec, mut report } => {
                 let kept = self.line_report_mut(self.consoles.output_owner(exec));
                 let next_prompt = report.next_prompt.take();
@@ -110,9 +101,6 @@ impl Lab {
     }
 
     fn line_report_mut(&mut self, exec: u64) -> &mut LineReport {
-        if self.line_reports.len() == LINE_REPORTS_MAX {
-            self.line_reports.pop_first();
-        }
         self.line_reports.entry(entry_of(exec)).or_default()
     }
 
@@ -139,7 +127,8 @@ impl Lab {
         let output = decode_lossy(&output);
         self.inputs.record_result(exec, code, &output, self.world.now());
         let after = self.state_after_line(part);
-        self.events.push(LabEvent::Done { exec, code, output, after });
+        let report = self.line_reports.remove(&exec).map(Box::new);
+        self.events.push(LabEvent::Done { exec, code, output, after, report });
     }
 
     /// The cluster's state at the end of a line.

@@ -39,7 +39,6 @@ const FILES: &[(&str, &str)] = &drill_files![
 ];
 
 /// The drills of `lessons/drills/`.
-#[doc(hidden)]
 pub fn built_in_drills() -> &'static [Pattern] {
     static PATTERNS: LazyLock<Vec<Pattern>> = LazyLock::new(|| {
         let parse = |(name, text): &(&str, &str)| {
@@ -87,7 +86,7 @@ impl DrillCase {
 
 /// Creates a drill's session and runs its setup. The error describes the failure.
 pub fn begin_drill(drill: &Drill, profile: &str) -> Result<(InProcess, StepEvaluation), String> {
-    let mut session = InProcess::new(Lab::new(drill.session_options(profile))?);
+    let mut session = InProcess::new(Lab::try_new(drill.session_options(profile))?);
     session.run_to_first_leader(60_000_000)?;
     let until = session.lab().now() + SETUP_US_MAX;
     let setup = drill.setup_in(profile);
@@ -101,7 +100,6 @@ pub fn begin_drill(drill: &Drill, profile: &str) -> Result<(InProcess, StepEvalu
 
 /// Types lines as a learner would. As on the page, the drill is passed once its goals are met after
 /// any line. Returns that evaluation or the last one, and the line that did not end, if any.
-#[doc(hidden)]
 pub fn attempt_drill(
     session: &mut InProcess,
     typed: &str,
@@ -155,7 +153,6 @@ pub fn check_drill(case: &DrillCase, profile: &str) -> Result<(), String> {
 }
 
 /// Why the goals are not met, one after the other.
-#[doc(hidden)]
 pub fn format_unmet_goals(evaluation: &StepEvaluation) -> String {
     let open = evaluation.goals.iter().filter(|goal| !goal.met);
     let reasons: Vec<&str> = open.map(|goal| goal.reason.as_str()).collect();

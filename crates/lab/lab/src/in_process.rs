@@ -13,7 +13,6 @@ use crate::{Lab, LabEvent, Micros, stepping};
 pub struct InProcess {
     lab: Lab,
     members: Vec<Option<Member>>,
-    new_member: fn() -> Member,
     token_provider: Option<Arc<dyn TokenProvider>>,
     /// Each member's last status, shown after its process has ended.
     last_statuses: Vec<MemberStatus>,
@@ -32,15 +31,10 @@ pub struct InProcess {
 
 impl InProcess {
     pub fn new(lab: Lab) -> Self {
-        InProcess::with_members(lab, Member::new)
-    }
-
-    pub(crate) fn with_members(lab: Lab, new_member: fn() -> Member) -> Self {
         let count = lab.world().member_count();
         let mut this = InProcess {
             lab,
             members: (0..count).map(|_| None).collect(),
-            new_member,
             token_provider: None,
             last_statuses: vec![MemberStatus::default(); count],
             recorded: None,
@@ -140,7 +134,7 @@ impl InProcess {
             match event {
                 LabEvent::MemberStarted { actor } => {
                     self.ensure_actor_slot(actor);
-                    let member = self.members[usize::from(actor)].insert((self.new_member)());
+                    let member = self.members[usize::from(actor)].insert(Member::new());
                     self.token_provider.iter().for_each(|it| member.set_token_provider(it.clone()));
                     if let Some(recorded) = &mut self.recorded {
                         recorded[usize::from(actor)].clear();
@@ -211,7 +205,7 @@ impl InProcess {
 
     /// The same at another machine's console.
     pub fn exec_on(&mut self, host: &str, line: &str, until: Micros) -> Option<(i32, String)> {
-        let exec = self.lab.exec(host, line).ok()?;
+        let exec = self.lab.try_exec(host, line).ok()?;
         loop {
             for event in self.take_events() {
                 match event {
@@ -249,8 +243,7 @@ impl InProcess {
         Some(report)
     }
 
-    /// The encoded memory and disk of one member, for the Inside view. Not part of the stable API.
-    #[doc(hidden)]
+    /// The encoded memory and disk of one member, for the Inside view.
     pub fn inside(&mut self, query: &member::history::inside::Query) -> Vec<u8> {
         self.lab.catch_up();
         let actor = self.lab.world().member_named(&query.member).ok();

@@ -7,7 +7,6 @@ use frame::session::{DIRECT_HOST, LineResult, RecordedInput, SessionInput, Sessi
 use frame::{Action, Role};
 use xxhash_rust::xxh3::xxh3_64;
 
-use crate::compat::manual_command;
 use crate::consoles::{ConsoleId, Handover};
 use crate::direct_client::DirectCommand;
 use crate::session::CLIENT;
@@ -70,18 +69,21 @@ impl Lab {
 
     /// Applies a recorded input now. A refused one is still recorded, so that later inputs keep their
     /// indexes if this build no longer accepts it.
-    pub fn apply_recorded(&mut self, session_input: SessionInput) -> Result<Applied, String> {
+    pub fn apply_recorded(&mut self, session_input: SessionInput) -> Result<Applied, LabError> {
         let roles = self.hash_roles();
         let applied = self.deliver_input(&session_input);
         self.record_input(session_input, applied.is_err().into(), roles);
-        applied.map_err(|error| error.message)
+        applied
     }
 
     /// An action's result is its exit status and the roles that it met. **Kill leader** is recorded
     /// with a member's name, so a later build could otherwise kill a follower unnoticed.
     fn record_input(&mut self, what: SessionInput, code: i32, roles: u16) {
         let time_us = self.world.now();
-        if matches!(what, SessionInput::Act(_)) || manual_command(&what).is_some() {
+        if matches!(
+            what,
+            SessionInput::Act(_) | SessionInput::Manual(_) | SessionInput::Intervention(_)
+        ) {
             let result = LineResult { code, output_hash: roles, ended_us: time_us };
             self.inputs.action_results.insert(self.inputs.inputs.len() as u32, result);
         }
@@ -107,11 +109,11 @@ impl Lab {
             return Ok(Applied::Started(exec));
         }
         // Played directly, so that it waits neither for a foreground command nor for time to run.
-        if let Some(command) = manual_command(session_input) {
+        if let SessionInput::Manual(command) | SessionInput::Intervention(command) = session_input {
             let result = self
                 .world
-                .intervene(&command)
-                .unwrap_or_else(|| self.world.play(&command).map_err(|it| it.to_string()));
+                .intervene(command)
+                .unwrap_or_else(|| self.world.play(command).map_err(|it| it.to_string()));
             return result
                 .map(|()| Applied::Done(String::new()))
                 .map_err(|text| LabErrorKind::UnsupportedAction.error(text));
@@ -121,7 +123,7 @@ impl Lab {
         let (machine, _) = self.consoles.current_console(began);
 
         match session_input {
-            key if key.is_suspend() => self.send_to_console(began, HostInput::Suspend),
+            SessionInput::Suspend { .. } => self.send_to_console(began, HostInput::Suspend),
             SessionInput::Act(action) => {
                 let result = self.world.try_act(action);
                 self.process_notices();
@@ -155,7 +157,10 @@ impl Lab {
                 let input = HostInput::Editor { edit: *edit, request: request.clone() };
                 self.world.tell_host(machine, input);
             }
-            SessionInput::StepBegins { .. } | SessionInput::StepPassed => {}
+            SessionInput::StepBegins { .. }
+            | SessionInput::StepPassed
+            | SessionInput::Manual(_)
+            | SessionInput::Intervention(_) => {}
         }
         Ok(Applied::Done(String::new()))
     }
@@ -207,23 +212,8 @@ impl Lab {
     /// Enters a line at a console: that of a machine, by its name, or another of its consoles, as in
     /// `controller-0:1`. Output and end come as events with the number returned.
     pub fn try_exec(&mut self, host: &str, line: &str) -> Result<u64, LabError> {
-        self.try_apply(SessionInput::line(host.into(), line.into()))?;
+        self.try_apply(SessionInput::Exec { host: host.into(), line: line.into() })?;
         Ok(self.inputs.lines.len() as u64)
-    }
-
-    /// Ctrl-C at a console.
-    pub fn interrupt(&mut self, host: &str) -> Result<(), String> {
-        self.apply(SessionInput::Interrupt { host: host.into() }).map(drop)
-    }
-
-    /// Ctrl-D on an empty line of a console.
-    pub fn end_of_input(&mut self, host: &str) -> Result<(), String> {
-        self.apply(SessionInput::EndOfInput { host: host.into() }).map(drop)
-    }
-
-    /// Ctrl-Z at a console.
-    pub fn suspend(&mut self, host: &str) -> Result<(), LabError> {
-        self.try_apply(SessionInput::suspend(host.into())).map(drop)
     }
 
     /// Whether the terminal waits for a command in a login of `ssh`, `su` or `sudo -i`.
@@ -231,21 +221,6 @@ impl Lab {
         self.console_named(host).is_ok_and(|began| {
             self.consoles.current_console(began) != began && !self.consoles.is_busy(began)
         })
-    }
-
-    /// The editor that [`crate::LabEvent::Edit`] opened was closed; without a text nothing is saved.
-    pub fn edited(&mut self, host: &str, edit: u64, text: Option<String>) -> Result<(), String> {
-        self.apply(SessionInput::Edited { host: host.into(), edit, text }).map(drop)
-    }
-
-    /// Sends a request from the open editor. It is answered with [`crate::LabEvent::Editor`].
-    pub fn editor_request(
-        &mut self,
-        host: &str,
-        edit: u64,
-        request: frame::editor::Request,
-    ) -> Result<(), String> {
-        self.apply(SessionInput::Editor { host: host.into(), edit, request }).map(drop)
     }
 
     /// The user inputs up to now, in order.
@@ -291,7 +266,7 @@ mod tests {
 
     #[test]
     fn ctrl_d_logs_out_only_at_the_idle_prompt_of_a_login() {
-        let mut session = InProcess::new(Lab::new(SessionOptions::default()).expect("options"));
+        let mut session = InProcess::new(Lab::try_new(SessionOptions::default()).expect("options"));
         for (line, logs_out) in [
             ("true", false),
             ("sudo -i", true),
@@ -301,7 +276,7 @@ mod tests {
             ("two'", true),
             ("exit", false),
         ] {
-            session.lab_mut().exec("client", line).expect("the host");
+            session.lab_mut().try_exec("client", line).expect("the host");
             session.run_until(session.lab().now() + 200_000);
             assert_eq!(session.lab().is_at_login_prompt("client"), logs_out, "after {line}");
         }

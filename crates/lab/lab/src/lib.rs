@@ -27,7 +27,6 @@ pub mod answers;
 mod case_pki;
 pub mod checkpoints;
 mod clients;
-mod compat;
 #[cfg(feature = "host")]
 mod conform;
 mod console_output;
@@ -39,10 +38,8 @@ mod in_process;
 mod inputs;
 mod load;
 mod machines;
-#[doc(hidden)]
 pub mod manual;
 mod pace;
-#[doc(hidden)]
 pub mod page_server;
 mod script;
 mod session;
@@ -57,7 +54,6 @@ pub use cluster::{
     ActorTrace, Batch, DiskTally, HostAnswer, InjectedBug, LabError, LabErrorKind, MemberAnswer,
     Micros, NetworkOptions, Turn, Window, WorldOptions, run_member,
 };
-pub use compat::*;
 #[cfg(feature = "host")]
 pub use conform::{CaseOutcome, CasePlan, known_difference, run_case};
 #[cfg(feature = "host")]
@@ -75,15 +71,12 @@ pub use load::{
     KEYS as LOAD_KEYS, Load, PutLoad, VALUE_BYTES as LOAD_VALUE_BYTES, WATCHERS as LOAD_WATCHERS,
     load_request, load_watch,
 };
-pub use member::{EtcdBug, Input, Member, MemberBug, MemberStatus, Output};
+pub use member::{Input, Member, MemberBug, MemberStatus, Output};
 pub use pace::Pace;
 pub use script::{Script, ScriptLine, parse_time_us};
-pub use session::{EPOCH_US, Lab, LabConfig, LabEvent, RawOutput};
+pub use session::{EPOCH_US, Lab, LabConfig, LabEvent};
 #[cfg(feature = "host")]
-#[doc(hidden)]
-pub use sim::fault_schedule;
-#[cfg(feature = "host")]
-pub use sim::{SimBug, SimOptions, SimReport, simulate, simulate_scene, simulate_with_bug};
+pub use sim::{SimOptions, SimReport, fault_schedule, simulate, simulate_scene};
 
 /// Makes the examples of the manual doctests.
 #[cfg(doctest)]

@@ -1,4 +1,4 @@
-//! Plays manual mode without a page, and decides puzzles. This module is not part of the stable API.
+//! Plays manual mode without a page, and decides puzzles.
 
 use cluster::{Actor, Console, HostInput, HostOutput, HostQuery, HostReply, Prompt};
 use frame::board::{

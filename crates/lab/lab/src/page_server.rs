@@ -1,7 +1,7 @@
 //! The one dispatcher of the page's messages, for the conductor and for `etcd-lab up`.
 //!
 //! A new message that needs only the session is answered here. Any other gets a required method of
-//! [`PageServer`], so that neither server can overlook it. This module is not part of the stable API.
+//! [`PageServer`], so that neither server can overlook it.
 
 use frame::board::{COMMAND_US, Command, Refusal};
 use frame::session::{CheckpointReport, Seek, SessionInput};
@@ -55,7 +55,7 @@ pub trait PageServer {
             ToLab::StopAt { time_us } => self.on_stop_at(time_us),
             ToLab::Act { call, action } => self.handle_action(call, &action),
             ToLab::Exec { call, host, line } => {
-                _ = self.handle_input(call, SessionInput::line(host, line))
+                _ = self.handle_input(call, SessionInput::Exec { host, line })
             }
             ToLab::Interrupt { host } => _ = self.handle_input(0, SessionInput::Interrupt { host }),
             ToLab::EndOfInput { host } if self.session().0.is_at_login_prompt(&host) => {
@@ -127,7 +127,7 @@ pub trait PageServer {
     fn handle_manual_command(&mut self, call: u64, command: &Command) {
         let (lab, _) = self.session();
         let until_ms = (lab.now() + COMMAND_US).div_ceil(1000);
-        // The input holds the command as text, which a replay must be able to read back.
+        // A session stores the command as text, which a replay must be able to read back.
         let parsed = Command::parse_line(&command.to_string()).map_err(Refusal::Syntax);
         if let Err(refusal) = parsed.and_then(|command| lab.world().check_command(&command)) {
             return self.send(&FromLab::Refused { call, refusal });
@@ -145,8 +145,7 @@ pub trait PageServer {
             return None;
         }
         let is_line = input.command().is_some() || matches!(input, SessionInput::Upload { .. });
-        let is_click = matches!(input, SessionInput::Exec { .. })
-            && crate::compat::manual_command(&input).is_some();
+        let is_click = matches!(input, SessionInput::Intervention(_));
         let applied = self.apply_input(input);
         let (_, answers) = self.session();
         match applied {
@@ -182,7 +181,9 @@ pub trait PageServer {
                 Err(text) => answers.acted(call, Err(text)),
             },
             Action::Settle => answers.at_health(call, None),
-            Action::Status => answers.acted(call, lab.act(action)),
+            Action::Status => {
+                answers.acted(call, lab.try_act(action).map_err(|error| error.message))
+            }
             _ => {
                 let ending = match action {
                     Action::Member { kind: ProcessAction::Stop | ProcessAction::Trap, member } => {

@@ -59,7 +59,7 @@ impl Script {
                 Some(time_us) => {
                     session.run_until(time_us.max(session.lab().now()));
                     // The one host is always there.
-                    let _ = session.lab_mut().exec("client", &line.line);
+                    let _ = session.lab_mut().try_exec("client", &line.line);
                 }
                 None => {
                     // If there is no leader, the command reports that itself.

@@ -47,13 +47,17 @@ pub enum LabEvent {
     Output {
         exec: u64,
         stderr: bool,
+        /// Invalid UTF-8 is replaced.
         text: String,
+        /// Exactly what the program wrote.
+        bytes: bytes::Bytes,
     },
     Done {
         exec: u64,
         code: i32,
         output: String,
         after: CommandEnd,
+        report: Option<Box<LineReport>>,
     },
     /// See [`HostOutput`] for these.
     Unfinished {
@@ -71,7 +75,7 @@ pub enum LabEvent {
     },
     Hint {
         exec: u64,
-        text: String,
+        tip: frame::Tip,
     },
     Profile {
         profile: String,
@@ -88,13 +92,6 @@ pub enum LabEvent {
     },
 }
 
-/// Console output exactly as a program wrote it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RawOutput {
-    pub stderr: bool,
-    pub bytes: bytes::Bytes,
-}
-
 pub struct Lab {
     options: SessionOptions,
     pub(crate) world: World,
@@ -105,25 +102,20 @@ pub struct Lab {
     pub(crate) direct_commands: Vec<DirectCommand>,
     /// The output of each running line.
     pub(crate) outputs: BTreeMap<u64, Vec<u8>>,
-    /// The latest reports that have not been taken, by exec ID.
+    /// Their reports so far.
     pub(crate) line_reports: BTreeMap<u64, LineReport>,
-    /// The newest first. [`LabEvent::Hint`] is part of the stable API, and has only their English.
-    pub(crate) tips: Vec<(u64, frame::Tip)>,
     /// When those were entered.
     pub(crate) entered_us: BTreeMap<u64, Micros>,
     /// When a line ended last.
     pub(crate) ended_us: Micros,
     pub(crate) inputs: InputLog,
     pub(crate) events: Vec<LabEvent>,
-    /// Console output that has not been taken yet; `None` until [`Lab::keep_raw_output`].
-    pub(crate) raw_output: Option<Vec<RawOutput>>,
     first_leader_us: Option<Micros>,
     /// The current step of a drill or lesson.
     pub(crate) step: Option<crate::step::StepState>,
 }
 
 /// The settings of a session, including those that the page does not offer.
-#[non_exhaustive]
 pub struct LabConfig {
     pub options: SessionOptions,
     pub world: WorldOptions,
@@ -155,7 +147,13 @@ impl Lab {
     /// A new session with its members starting. The error names the invalid option.
     #[cfg(feature = "host")]
     pub fn try_new(options: SessionOptions) -> Result<Lab, LabError> {
-        Lab::from_config(LabConfig::new(options), |options| Box::new(Host::new(options)))
+        Lab::with_hosts(LabConfig::new(options))
+    }
+
+    /// A new session whose consoles run in this process.
+    #[cfg(feature = "host")]
+    pub fn with_hosts(config: LabConfig) -> Result<Lab, LabError> {
+        Lab::from_config(config, |options| Box::new(Host::new(options)))
     }
 
     /// A new session whose consoles are created by `console`, and may run elsewhere.
@@ -191,12 +189,10 @@ impl Lab {
             direct_commands: Vec::new(),
             outputs: BTreeMap::new(),
             line_reports: BTreeMap::new(),
-            tips: Vec::new(),
             entered_us: BTreeMap::new(),
             ended_us: 0,
             inputs: InputLog::default(),
             events: Vec::new(),
-            raw_output: None,
             first_leader_us: None,
             step: None,
             options,
@@ -253,7 +249,7 @@ impl Lab {
         }
         for number in 1..=self.options.members {
             let start = Action::Member { kind: ProcessAction::Start, member: format!("m{number}") };
-            self.world.act(&start).expect("a new member can be started");
+            self.world.try_act(&start).expect("a new member can be started");
         }
     }
 
@@ -386,33 +382,9 @@ impl Lab {
         self.outputs.values_mut().for_each(|output| output.truncate(kept_bytes));
     }
 
-    /// Takes the report of a line that [`LabEvent::Done`] has just ended. Not part of the stable API.
-    #[doc(hidden)]
-    pub fn take_line_report(&mut self, exec: u64) -> Option<LineReport> {
-        self.line_reports.remove(&exec)
-    }
-
-    /// The whole tip of a recent [`LabEvent::Hint`]. Not part of the stable API.
-    #[doc(hidden)]
-    pub fn tip(&self, exec: u64, text: &str) -> frame::Tip {
-        let found = self.tips.iter().find(|it| it.0 == exec && it.1.text.to_string() == text);
-        found.map_or_else(|| frame::Sentence::from(text).into(), |it| it.1.clone())
-    }
-
     /// Takes the events since the last call, in order.
     pub fn take_events(&mut self) -> Vec<LabEvent> {
         std::mem::take(&mut self.events)
-    }
-
-    /// From now on, also keeps console output as bytes for [`Lab::take_raw_output`].
-    /// [`LabEvent::Output`] replaces invalid UTF-8, so it cannot carry binary data.
-    pub fn keep_raw_output(&mut self) {
-        self.raw_output.get_or_insert_default();
-    }
-
-    /// Takes the console output since the last call, in order.
-    pub fn take_raw_output(&mut self) -> Vec<RawOutput> {
-        self.raw_output.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
     /// The host `client`.

@@ -154,7 +154,6 @@ impl Lab {
     }
 
     /// The commands and requests of etcdctl on all machines since the step began, oldest first.
-    #[doc(hidden)]
     pub fn client_events(&self) -> Vec<ClientEvent> {
         let since_us = self.step.as_ref().map_or(0, |state| state.began_us);
         let mut all = Vec::new();

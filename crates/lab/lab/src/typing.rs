@@ -108,9 +108,15 @@ impl InProcess {
         self.is_paused = false;
         let is_read = self.lab().prompt("client").1.is_reading;
         let exec = match line {
-            CTRL_C => self.lab_mut().interrupt("client").map(|()| None)?,
-            CTRL_D => self.lab_mut().end_of_input("client").map(|()| None)?,
-            line => Some(self.lab_mut().exec("client", line)?),
+            CTRL_C => self
+                .lab_mut()
+                .try_apply(crate::SessionInput::Interrupt { host: "client".into() })
+                .map(|_| None)?,
+            CTRL_D => self
+                .lab_mut()
+                .try_apply(crate::SessionInput::EndOfInput { host: "client".into() })
+                .map(|_| None)?,
+            line => Some(self.lab_mut().try_exec("client", line)?),
         };
         let limit = self.lab().now() + until_us.unwrap_or(timeout_us);
         // A program must consume this input before it can wait for more.

@@ -89,9 +89,16 @@ impl Session {
     fn new() -> Session {
         let options =
             SessionOptions { members: 1, profile: "3.7".into(), ..SessionOptions::default() };
-        let lab = Lab::with_console(options, WorldOptions::new(1), MemberConfig::default(), |it| {
-            Box::new(Host::new(HostOptions { files: initial_files(), has_kubernetes: true, ..it }))
-        });
+        let lab = Lab::from_config(
+            lab::LabConfig { world: WorldOptions::new(1), ..lab::LabConfig::new(options) },
+            |it| {
+                Box::new(Host::new(HostOptions {
+                    files: initial_files(),
+                    has_kubernetes: true,
+                    ..it
+                }))
+            },
+        );
         let mut session = InProcess::new(lab.expect("good options"));
         session.run_to_first_leader(60_000_000).expect("a leader");
         let mut session = Session(session);

@@ -31,7 +31,7 @@ const INTERACTIVE: (&str, &str) = ("etcdctl txn -i", r"\nput a 1\n\n\n");
 /// A session whose members have been connected for long enough to change the membership.
 fn session() -> InProcess {
     let options = SessionOptions { v2: true, ..SessionOptions::default() };
-    let mut session = InProcess::new(Lab::new(options).expect("sound options"));
+    let mut session = InProcess::new(Lab::try_new(options).expect("sound options"));
     session.run_to_first_leader(60 * SECOND).expect("a leader");
     let until = session.lab().now() + 6 * SECOND;
     session.run_until(until);
@@ -53,7 +53,10 @@ fn check_command(session: &mut InProcess, command: &str) -> Option<String> {
     if BLOCKING_COMMANDS.contains(&command) {
         let until = session.lab().now() + WAIT_US;
         let ended = session.exec(command, until);
-        session.lab_mut().interrupt("client").expect("a host");
+        session
+            .lab_mut()
+            .try_apply(lab::SessionInput::Interrupt { host: "client".into() })
+            .expect("a host");
         let until = session.lab().now() + SECOND;
         session.run_until(until);
         // A watch may get its event and exit at once.

@@ -13,7 +13,8 @@ fn run(session: &mut InProcess, line: &str) -> String {
 }
 
 fn session() -> InProcess {
-    let mut session = InProcess::new(Lab::new(SessionOptions::default()).expect("good options"));
+    let mut session =
+        InProcess::new(Lab::try_new(SessionOptions::default()).expect("good options"));
     session.run_to_first_leader(UNTIL_US).expect("a first leader");
     for line in [
         "etcdctl lease grant 100",
@@ -197,7 +198,7 @@ fn each_release_has_its_own_commands() {
         ("3.6", "etcdctl snapshot re", &[]),
     ] {
         let options = SessionOptions { profile: profile.into(), ..SessionOptions::default() };
-        let session = InProcess::new(Lab::new(options).expect("good options"));
+        let session = InProcess::new(Lab::try_new(options).expect("good options"));
         assert_eq!(candidate_texts(&session, line), expected, "{profile} {line}");
     }
 }

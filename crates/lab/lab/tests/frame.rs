@@ -4,7 +4,7 @@ use frame::{Frame, MemberView, SessionOptions};
 use lab::{InProcess, Lab};
 
 fn session() -> InProcess {
-    let mut run = InProcess::new(Lab::new(SessionOptions::default()).expect("good options"));
+    let mut run = InProcess::new(Lab::try_new(SessionOptions::default()).expect("good options"));
     run.run_to_first_leader(30_000_000).expect("a leader");
     run
 }

@@ -21,12 +21,12 @@ openssl req -x509 -new -key m3-key.pem -subj /CN=m3 -addext subjectAltName=DNS:m
 /// Runs lines on a fresh machine and returns the last one's output.
 pub(crate) fn run(lines: &[&str]) -> String {
     let options = SessionOptions { members: 1, ..SessionOptions::default() };
-    let mut session = InProcess::new(Lab::new(options).expect("options"));
+    let mut session = InProcess::new(Lab::try_new(options).expect("options"));
     session.run_to_first_leader(10_000_000).expect("a leader");
     let mut last = String::new();
     for line in lines {
         last.clear();
-        let exec = session.lab_mut().exec("client", line).expect("the client");
+        let exec = session.lab_mut().try_exec("client", line).expect("the client");
         loop {
             let now = session.lab().now();
             session.run_until(now + 1_000_000);

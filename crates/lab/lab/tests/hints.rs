@@ -28,7 +28,7 @@ struct Case {
 fn session(profile: &str, members: u32, v2: bool) -> InProcess {
     let options =
         SessionOptions { profile: profile.into(), members, v2, ..SessionOptions::default() };
-    start_session(Lab::new(options).expect("good options"))
+    start_session(Lab::try_new(options).expect("good options"))
 }
 
 fn start_session(lab: Lab) -> InProcess {
@@ -71,19 +71,19 @@ static TEMPLATES: LazyLock<Vec<Regex>> = LazyLock::new(|| {
 
 fn run(session: &mut InProcess, line: &str) -> LineOutcome {
     let until = session.lab().now() + UNTIL_US;
-    let exec = session.lab_mut().exec("client", line).expect("there is a client");
+    let exec = session.lab_mut().try_exec("client", line).expect("there is a client");
     let mut hints = Vec::new();
     let mut corrections = Vec::new();
     let mut entries = Vec::new();
     loop {
         for event in session.take_events() {
             match event {
-                LabEvent::Hint { exec: of, text } if of == exec => {
+                LabEvent::Hint { exec: of, tip } if of == exec => {
+                    let text = tip.text.to_string();
                     assert!(
                         TEMPLATES.iter().any(|it| it.is_match(&text)),
                         "no template matches: {text}"
                     );
-                    let tip = session.lab().tip(exec, &text);
                     entries.extend(tip.manual_entry);
                     let offers = tip.offers.into_iter();
                     corrections.extend(offers.filter(|it| it.cluster.is_none()).map(|it| it.line));
@@ -247,7 +247,10 @@ fn a_full_database() {
     let options = SessionOptions::default();
     let world = WorldOptions::new(options.seed);
     let flags = MemberConfig { quota_backend_bytes: 200_000, ..MemberConfig::default() };
-    let mut session = start_session(Lab::with_flags(options, world, flags).expect("good options"));
+    let mut session = start_session(
+        Lab::with_hosts(lab::LabConfig { world, flags, ..lab::LabConfig::new(options) })
+            .expect("good options"),
+    );
     let line =
         "for n in $(seq 1 9); do head -c 60000 /dev/zero | tr '\\0' x | etcdctl put k$n; done";
     let tips = run(&mut session, line).hints;

@@ -6,7 +6,8 @@ use member::history::{KEYS_MAX, Query, Report};
 const SECOND: u64 = 1_000_000;
 
 fn session(lines: &[&str]) -> InProcess {
-    let mut session = InProcess::new(Lab::new(SessionOptions::default()).expect("good options"));
+    let mut session =
+        InProcess::new(Lab::try_new(SessionOptions::default()).expect("good options"));
     session.run_to_first_leader(60 * SECOND).expect("a leader");
     for line in lines {
         let (code, output) = exec(&mut session, line);

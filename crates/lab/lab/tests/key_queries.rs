@@ -6,7 +6,8 @@ use lab::{InProcess, Lab, SessionOptions};
 const UNTIL_US: u64 = 60_000_000;
 
 fn session() -> InProcess {
-    let mut session = InProcess::new(Lab::new(SessionOptions::default()).expect("good options"));
+    let mut session =
+        InProcess::new(Lab::try_new(SessionOptions::default()).expect("good options"));
     session.run_to_first_leader(UNTIL_US).expect("a first leader");
     for line in [
         "etcdctl lease grant 100",

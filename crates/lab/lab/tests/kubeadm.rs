@@ -48,11 +48,13 @@ impl Session {
             machines: machines.iter().map(machine).collect(),
             ..SessionOptions::default()
         };
-        let lab =
-            Lab::with_console(options, WorldOptions::new(1), MemberConfig::default(), |mut it| {
+        let lab = Lab::from_config(
+            lab::LabConfig { world: WorldOptions::new(1), ..lab::LabConfig::new(options) },
+            |mut it| {
                 it.files.insert("/root/start.sh".into(), start.clone().into());
                 Box::new(Host::new(HostOptions { terminal, ..it }))
-            });
+            },
+        );
         let mut session = Session(InProcess::new(lab.expect("good options")));
         session.run_ok("source start.sh");
         session
@@ -77,7 +79,7 @@ impl Session {
     pub(crate) fn enter(&mut self, lines: &[&str]) -> String {
         self.0.take_events();
         for line in lines {
-            let _ = self.0.lab_mut().exec("client", line).expect("the console");
+            let _ = self.0.lab_mut().try_exec("client", line).expect("the console");
             let now = self.now();
             self.0.run_until(now + 1_000_000);
         }
@@ -312,7 +314,7 @@ fn a_command_reports_only_its_own_calls() {
     let mut session = Session::with_terminal();
     let mut endpoint = |host: &str, line: &str| {
         session.0.take_events();
-        let exec = session.0.lab_mut().exec(host, line).unwrap();
+        let exec = session.0.lab_mut().try_exec(host, line).unwrap();
         session.0.run_until(session.now() + 15_000_000);
         let after = session.0.take_events().into_iter().find_map(|event| match event {
             LabEvent::Done { exec: ended, after, .. } if ended == exec => Some(after),

@@ -14,7 +14,7 @@ fn three_member_session() -> InProcess {
         machines: std::iter::once(machine("client".into(), 5)).chain(controllers).collect(),
         ..SessionOptions::default()
     };
-    let mut session = InProcess::new(Lab::new(options).expect("options"));
+    let mut session = InProcess::new(Lab::try_new(options).expect("options"));
     session.run_until(1_000);
     for at in 0..3 {
         start_member(&mut session, at, "/var/lib/etcd");

@@ -14,7 +14,7 @@ pub(crate) fn session(controllers: u32) -> InProcess {
         machines: std::iter::once(machine("client".into(), 5)).chain(controllers).collect(),
         ..SessionOptions::default()
     };
-    let mut session = InProcess::new(Lab::new(options).expect("options"));
+    let mut session = InProcess::new(Lab::try_new(options).expect("options"));
     session.run_to_first_leader(0).expect("machines need no leader");
     session
 }
@@ -23,7 +23,7 @@ pub(crate) fn session(controllers: u32) -> InProcess {
 pub(crate) fn enter(session: &mut InProcess, host: &str, lines: &[&str]) -> String {
     let mut log: Vec<String> = Vec::new();
     for line in lines {
-        session.lab_mut().exec(host, line).expect("the host");
+        session.lab_mut().try_exec(host, line).expect("the host");
         let now = session.lab().now();
         session.run_until(now + 3_000_000);
         for event in session.take_events() {

@@ -32,8 +32,8 @@ fn a_machine_has_several_local_consoles() {
         enter(&mut session, "client", &["cat f"]),
         "3:cat: f: No such file or directory| 3=1"
     );
-    let error = session.lab_mut().exec("controller-7", "true").expect_err("there is none");
-    assert_eq!(error, "no host named 'controller-7'; there is client, controller-0");
+    let error = session.lab_mut().try_exec("controller-7", "true").expect_err("there is none");
+    assert_eq!(error.message, "no host named 'controller-7'; there is client, controller-0");
 }
 
 #[test]
@@ -264,7 +264,7 @@ fn a_follower_catches_up_with_a_leader_whose_addition_it_missed() {
 fn type_ahead(entries: &[String]) -> Vec<(u64, i32, String)> {
     let mut session = session(2);
     for entry in entries {
-        session.lab_mut().exec("client", entry).expect("the host");
+        session.lab_mut().try_exec("client", entry).expect("the host");
     }
     session.run_until(session.lab().now() + 60_000_000);
     let result = |event| match event {
@@ -314,9 +314,12 @@ fn a_line_reports_the_next_prompt_although_no_other_line_has_arrived() {
     let prompts =
         [("ssh controller-0", "controller-0"), ("true", "controller-0"), ("exit", "client")];
     for (exec, (line, machine)) in (1..).zip(prompts) {
-        session.lab_mut().exec("client", line).expect("the host");
+        session.lab_mut().try_exec("client", line).expect("the host");
         session.run_until(session.lab().now() + 1_000_000);
-        let prompt = session.lab_mut().take_line_report(exec).and_then(|it| it.next_prompt);
+        let prompt = session.take_events().into_iter().find_map(|event| match event {
+            LabEvent::Done { exec: ended, report, .. } if ended == exec => report?.next_prompt,
+            _ => None,
+        });
         assert_eq!(prompt.map(|it| it.machine).as_deref(), Some(machine), "{line}");
     }
 }

@@ -16,14 +16,15 @@ fn the_page_offers_the_profiles_that_there_are() {
 fn run_lab_profile(terminal: bool, word: &str) -> (i32, String, Option<String>) {
     let options = SessionOptions::default();
     let world = WorldOptions::new(options.seed);
-    let lab = Lab::with_console(options, world, Default::default(), |options| {
-        Box::new(Host::new(HostOptions { terminal, ..options }))
-    });
+    let lab =
+        Lab::from_config(lab::LabConfig { world, ..lab::LabConfig::new(options) }, |options| {
+            Box::new(Host::new(HostOptions { terminal, ..options }))
+        });
     let mut session = InProcess::new(lab.expect("good options"));
     session.run_to_first_leader(60_000_000).expect("a first leader");
     let until = session.lab().now() + 60_000_000;
     let line = format!("lab profile {word}");
-    let exec = session.lab_mut().exec("client", &line).expect("there is a client");
+    let exec = session.lab_mut().try_exec("client", &line).expect("there is a client");
     let mut wanted = None;
     loop {
         for event in session.take_events() {

@@ -5,7 +5,7 @@ use lab::{InProcess, Lab, SessionOptions};
 use test_support::XorShift64;
 
 fn start(options: SessionOptions) -> InProcess {
-    let mut session = InProcess::new(Lab::new(options).expect("sound options"));
+    let mut session = InProcess::new(Lab::try_new(options).expect("sound options"));
     if session.lab().options().machines.is_empty() {
         let leader_us = session.run_to_first_leader(60_000_000).expect("a leader");
         session.run_until(leader_us + 1_000_000);

@@ -32,11 +32,13 @@ pub(crate) fn session_from_scene(scene: &str) -> InProcess {
     let start = start.expect("the scene has a script").to_string();
     let options =
         SessionOptions { profile: "3.7".into(), kubernetes: true, ..SessionOptions::default() };
-    let lab =
-        Lab::with_console(options, WorldOptions::new(1), MemberConfig::default(), |mut it| {
+    let lab = Lab::from_config(
+        lab::LabConfig { world: WorldOptions::new(1), ..lab::LabConfig::new(options) },
+        |mut it| {
             it.files.insert("/root/start.sh".into(), start.clone().into());
             Box::new(Host::new(HostOptions { terminal: false, ..it }))
-        });
+        },
+    );
     let mut session = InProcess::new(lab.expect("good options"));
     session.run_to_first_leader(UNTIL_US).expect("a first leader");
     run(&mut session, "source start.sh");

@@ -35,24 +35,22 @@ fn a_refused_input_has_a_cause_and_is_not_recorded() {
         let action = frame::parse_lab_words(&words).unwrap();
         let error = lab.try_act(&action).unwrap_err();
         assert_eq!(error.kind, cause, "{line}");
-        assert_eq!(lab.act(&action), Err(error.to_string()));
     }
     assert_eq!(lab.try_exec("nowhere", "true").unwrap_err().kind, LabErrorKind::UnknownHost);
     assert_eq!(lab.record(), []);
 }
 
 #[test]
-fn a_fatal_error_has_a_cause_until_the_member_starts_again() {
+fn a_fatal_error_has_a_cause() {
     let peer_urls = vec!["http://localhost:2380".into()];
     let initial_cluster = vec![member::PeerConfig { name: "default".into(), peer_urls }];
     let config = Box::new(member::MemberConfig { initial_cluster, ..Default::default() });
     let start = member::Input::Start { config, disk: Vec::new() };
     let mut member = member::Member::new();
-    member.step(0, vec![start.clone()]);
-    let outputs = member.turn(1, vec![member::Input::DiskFailed { reason: "no space".into() }]);
-    let error = member.fatal_error().unwrap();
+    member.step(0, vec![start]);
+    let effects = member.step(1, vec![member::Input::DiskFailed { reason: "no space".into() }]);
+    let Some(member::Effect::Output(member::Output::Fatal(error))) = effects.last() else {
+        panic!("{effects:?}")
+    };
     assert_eq!(error.kind, member::FatalKind::Disk);
-    assert_eq!(outputs.last(), Some(&member::Output::Fatal { reason: error.to_string() }));
-    member.step(2, vec![start]);
-    assert_eq!(member.fatal_error(), None);
 }

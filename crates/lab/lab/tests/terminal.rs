@@ -5,7 +5,7 @@ use lab::{InProcess, Lab, LabEvent, SessionOptions};
 /// A one-member session at its first leader.
 fn session() -> InProcess {
     let options = SessionOptions { members: 1, profile: "3.5".into(), ..SessionOptions::default() };
-    let mut session = InProcess::new(Lab::new(options).expect("options"));
+    let mut session = InProcess::new(Lab::try_new(options).expect("options"));
     session.run_to_first_leader(60_000_000).expect("a leader");
     let now = session.lab().now();
     session.run_until(now + 2_000_000);
@@ -19,10 +19,25 @@ fn enter(session: &mut InProcess, lines: &[&str]) -> String {
     let mut log = Vec::new();
     for line in lines {
         match *line {
-            "^D" => session.lab_mut().end_of_input("client").expect("the host"),
-            "^Z" => session.lab_mut().suspend("client").expect("the host"),
-            "^C" => session.lab_mut().interrupt("client").expect("the host"),
-            line => drop(session.lab_mut().exec("client", line).expect("the host")),
+            "^D" => drop(
+                session
+                    .lab_mut()
+                    .try_apply(lab::SessionInput::EndOfInput { host: "client".into() })
+                    .expect("the host"),
+            ),
+            "^Z" => drop(
+                session
+                    .lab_mut()
+                    .try_apply(lab::SessionInput::Suspend { host: "client".into() })
+                    .expect("the host"),
+            ),
+            "^C" => drop(
+                session
+                    .lab_mut()
+                    .try_apply(lab::SessionInput::Interrupt { host: "client".into() })
+                    .expect("the host"),
+            ),
+            line => drop(session.lab_mut().try_exec("client", line).expect("the host")),
         }
         let now = session.lab().now();
         session.run_until(now + 1_000_000);
@@ -94,7 +109,7 @@ fn a_watch_that_ctrl_z_has_stopped_catches_up_after_fg_and_is_replayed() {
     );
 
     let log = session.lab().log();
-    let mut replayed = InProcess::new(Lab::new(log.options.clone()).expect("options"));
+    let mut replayed = InProcess::new(Lab::try_new(log.options.clone()).expect("options"));
     assert_eq!(replayed.replay(&log), None);
     assert_eq!(replayed.lab().results(), session.lab().results());
 }

@@ -65,9 +65,10 @@ impl Session {
         let options =
             SessionOptions { members: 1, profile: profile.into(), ..SessionOptions::default() };
         let flags = MemberConfig::default();
-        let lab = Lab::with_console(options, WorldOptions::new(1), flags, |options| {
-            Box::new(Host::new(HostOptions { files: pki_files(), ..options }))
-        });
+        let lab = Lab::from_config(
+            lab::LabConfig { world: WorldOptions::new(1), flags, ..lab::LabConfig::new(options) },
+            |options| Box::new(Host::new(HostOptions { files: pki_files(), ..options })),
+        );
         let mut session = InProcess::new(lab.expect("good options"));
         session.run_to_first_leader(60_000_000).expect("a leader");
         Session(session)
@@ -82,13 +83,13 @@ impl Session {
     /// A line's exit status, output and tips.
     fn run_with_tips(&mut self, line: &str) -> (i32, String, String) {
         self.0.take_events();
-        let exec = self.0.lab_mut().exec("client", line).expect("there is a client");
+        let exec = self.0.lab_mut().try_exec("client", line).expect("there is a client");
         let until = self.0.lab().now() + 60_000_000;
         let mut tips = String::new();
         loop {
             for event in self.0.take_events() {
                 match event {
-                    LabEvent::Hint { text, .. } => tips.push_str(&text),
+                    LabEvent::Hint { tip, .. } => tips += &tip.text.to_string(),
                     LabEvent::Done { exec: ended, code, output, .. } if ended == exec => {
                         return (code, output, tips);
                     }

@@ -5,7 +5,8 @@ use frame::{Goal, Step};
 use lab::{InProcess, Lab, SessionOptions};
 
 fn session() -> InProcess {
-    let mut session = InProcess::new(Lab::new(SessionOptions::default()).expect("sound options"));
+    let mut session =
+        InProcess::new(Lab::try_new(SessionOptions::default()).expect("sound options"));
     let leader_us = session.run_to_first_leader(60_000_000).expect("a leader");
     session.run_until(leader_us + 1_000_000);
     session

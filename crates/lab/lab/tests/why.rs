@@ -78,11 +78,13 @@ impl Script {
     /// With a `reseed` other than 0, the timeouts after the first election differ.
     fn run_reseeded(&self, present: Lines, reseed: u64) -> Run {
         let world = WorldOptions::new(self.options.seed);
-        let lab =
-            Lab::with_console(self.options.clone(), world, MemberConfig::default(), |mut it| {
+        let lab = Lab::from_config(
+            lab::LabConfig { world, ..lab::LabConfig::new(self.options.clone()) },
+            |mut it| {
                 it.files.insert("/root/start.sh".into(), self.setup.clone().into());
                 Box::new(Host::new(HostOptions { terminal: false, ..it }))
-            });
+            },
+        );
         let session = InProcess::new(lab.expect("good options"));
         let mut run = Run { session, times_ms: Vec::new(), outcome: String::new() };
         run.session.run_to_first_leader(LINE_US).expect("a first leader");

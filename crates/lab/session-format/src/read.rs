@@ -6,7 +6,8 @@ use std::str::FromStr;
 use bytes::Bytes;
 use primitives::Micros;
 use session_input::editor::{Request, WriteMode};
-use session_input::{Action, MEMBERS_MAX, MachineOptions, PROFILES, SessionOptions};
+use session_input::manual::Command;
+use session_input::{Action, DIRECT_HOST, MEMBERS_MAX, MachineOptions, PROFILES, SessionOptions};
 use session_input::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 
 use crate::write::FIRST_TERMINAL;
@@ -219,7 +220,10 @@ impl Reader<'_> {
             })
         };
         Ok(match *fields {
-            ["$", line] => SessionInput::line(host, line.into()),
+            ["$", line] => match (host == DIRECT_HOST).then(|| Command::parse_line(line)) {
+                Some(Ok(command)) => SessionInput::Intervention(command),
+                _ => SessionInput::Exec { host, line: line.into() },
+            },
             ["action", command] => {
                 SessionInput::Act(parse_action(command).ok_or(DecodeProblem::Newer)?)
             }
@@ -244,7 +248,7 @@ impl Reader<'_> {
             ["editor-read", edit, name] => editor(edit, Request::Read { name: name.into() })?,
             ["editor-fail", edit] => editor(edit, Request::Fail)?,
             ["scene", script] => SessionInput::Opening { script: script.into() },
-            ["setup", line] => SessionInput::HiddenExec { host, line: line.into() },
+            ["setup", line] => SessionInput::setup(host, line.into()),
             ["upload", name, content] => {
                 let content = match content.split_at_checked(1) {
                     Some(("=", text)) => Some(

@@ -181,8 +181,9 @@ fn group_commands(log: &SessionLog) -> Vec<Command> {
             (SessionInput::Upload { name, .. }, _) => {
                 commands.push(new("", comment_out(&format!("Uploaded here: {name}"))));
             }
-            (SessionInput::Interrupt { .. }, Some(open)) => open.is_interrupted = true,
-            (key, Some(open)) if key.is_suspend() => open.is_interrupted = true,
+            (SessionInput::Interrupt { .. } | SessionInput::Suspend { .. }, Some(open)) => {
+                open.is_interrupted = true
+            }
             (SessionInput::EndOfInput { .. }, None) => {
                 commands.push(new(terminal, "logout".into()))
             }

@@ -118,8 +118,10 @@ impl<'a> Writer<'a> {
 
     fn write_input(&mut self, index: usize, input: &RecordedInput) {
         match &input.what {
-            key if key.is_suspend() => self.write_fields(&[&"ctrl-z"]),
+            SessionInput::Suspend { .. } => self.write_fields(&[&"ctrl-z"]),
             SessionInput::Exec { line, .. } => self.write_fields(&[&"$", line]),
+            SessionInput::Intervention(command) => self.write_fields(&[&"$", command]),
+            SessionInput::Manual(command) => self.write_fields(&[&"setup", command]),
             SessionInput::Act(action) => self.write_fields(&[&"action", &action.as_command()]),
             SessionInput::Interrupt { .. } => self.write_fields(&[&"ctrl-c"]),
             SessionInput::EndOfInput { .. } => self.write_fields(&[&"ctrl-d"]),

@@ -7,22 +7,15 @@ use frame::board::Rule;
 use lab::{Micros, SessionOptions, parse_time_us};
 use proto::Profile;
 
-/// The lower-case `usage:` is part of the output that stays backward compatible.
-const HELP_TEMPLATE: &str = "{about}\n\nusage: {usage}\n\n{all-args}{after-help}";
-
 /// The names of all options that are declared with [`switch`].
 const SWITCHES: [&str; 4] = ["v2", "machines", "upgrades", "kubernetes"];
 
 /// The names of the options in [`session_args`].
 pub(crate) const SESSION_ARGS: [&str; 5] = ["members", "profile", "seed", "v2", "quota"];
 
-/// A command with the program's help layout. If an option is repeated, the last value counts.
+/// A command of the program. If an option is repeated, the last value counts.
 pub(crate) fn command(name: &'static str, about: &'static str) -> Command {
-    Command::new(name)
-        .about(about)
-        .help_template(HELP_TEMPLATE)
-        .args_override_self(true)
-        .disable_help_subcommand(true)
+    Command::new(name).about(about).args_override_self(true).disable_help_subcommand(true)
 }
 
 /// An option with a text value.

@@ -28,12 +28,13 @@ impl Session {
     pub(crate) fn boot(options: SessionOptions, terminal: bool) -> Result<Session> {
         let world = WorldOptions::new(options.seed);
         let mut first = None;
-        let lab = Lab::with_console(options, world, Default::default(), |options| {
-            let host = Rc::new(RefCell::new(Host::new(HostOptions { terminal, ..options })));
-            first.get_or_insert_with(|| host.clone());
-            Box::new(SharedHost(host))
-        })
-        .map_err(Error::msg)?;
+        let lab =
+            Lab::from_config(lab::LabConfig { world, ..lab::LabConfig::new(options) }, |options| {
+                let host = Rc::new(RefCell::new(Host::new(HostOptions { terminal, ..options })));
+                first.get_or_insert_with(|| host.clone());
+                Box::new(SharedHost(host))
+            })
+            .map_err(Error::msg)?;
         let mut cluster = InProcess::new(lab);
         cluster.run_to_first_leader(LEADER_TIMEOUT_US).map_err(Error::msg)?;
         Ok(Session { cluster, host: first.context("the cluster has no machine")? })

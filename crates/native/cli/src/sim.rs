@@ -12,7 +12,7 @@ use clap::{ArgMatches, Command};
 use frame::Scene;
 use frame::board::Rule;
 use lab::{
-    DiskTally, Micros, OpCount, SimBug, SimOptions, SimReport, simulate_scene, simulate_with_bug,
+    DiskTally, InjectedBug, Micros, OpCount, SimOptions, SimReport, simulate, simulate_scene,
 };
 
 use crate::output::{Progress, outln};
@@ -67,17 +67,17 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let count = (seeds.end() - seeds.start()).saturating_add(1);
     let try_each_bug = args::optional_text(matches, "planted") == Some("each");
     let bug = args::optional_text(matches, "planted").filter(|_| !try_each_bug);
-    let rule_off = matches.get_one("rule-off").copied().map(SimBug::RuleOff);
-    let bug = bug.map(find_bug).transpose()?.or(rule_off);
+    let rule_off = matches.get_one("rule-off").copied().map(InjectedBug::RuleOff);
+    let planted = bug.map(find_bug).transpose()?.or(rule_off);
     let options = SimOptions {
+        planted,
         upgrades: args::required_value(matches, "upgrades"),
         machines: args::required_value(matches, "machines"),
         kubernetes: args::required_value(matches, "kubernetes"),
         ..SimOptions::new(*seeds.start(), args::required_value(matches, "for"))
     };
-    let scene = args::optional_text(matches, "scene")
-        .map(|name| find_scene(name, options, bug))
-        .transpose()?;
+    let scene =
+        args::optional_text(matches, "scene").map(|name| find_scene(name, options)).transpose()?;
     if try_each_bug {
         return detect_each_bug(&seeds, options);
     }
@@ -88,7 +88,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let mut totals = Totals::default();
     let mut failed = 0u64;
     let progress = Progress::bar(count, "seeds");
-    let run_seed = |seed| simulate_seed(SimOptions { seed, ..options }, bug, scene.as_ref());
+    let run_seed = |seed| simulate_seed(SimOptions { seed, ..options }, scene.as_ref());
     map_in_order(seeds, run_seed, |report| {
         totals.add(&report);
         progress.advance();
@@ -100,7 +100,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
             progress.set_message(format_args!("seeds, {failed} failed"));
             print_failure(&report, log_lines, &replay)?;
             if !options.kubernetes && scene.is_none() {
-                let log = lab::fault_schedule(SimOptions { seed: report.seed, ..options }, bug);
+                let log = lab::fault_schedule(SimOptions { seed: report.seed, ..options });
                 outln!("  its faults, without its clients: {}", args::session_link(matches, log))?;
             }
         }
@@ -114,10 +114,10 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
 }
 
 /// Runs one seed. A panic fails that seed only, so that a long run names it and continues.
-fn simulate_seed(options: SimOptions, bug: Option<SimBug>, scene: Option<&Scene>) -> SimReport {
+fn simulate_seed(options: SimOptions, scene: Option<&Scene>) -> SimReport {
     let run = || match scene {
         Some(scene) => simulate_scene(options, scene),
-        None => simulate_with_bug(options, bug),
+        None => simulate(options),
     };
     catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(|panic| {
         let text = panic.downcast_ref::<String>().map(String::as_str);
@@ -306,10 +306,10 @@ fn parse_seeds(text: &str) -> Result<RangeInclusive<u64>, &'static str> {
 }
 
 /// Loads a scene to simulate in place of a randomly generated cluster.
-fn find_scene(name: &str, options: SimOptions, bug: Option<SimBug>) -> Result<Scene> {
+fn find_scene(name: &str, options: SimOptions) -> Result<Scene> {
     let scene = scenes::load(name)?.scene;
     let SimOptions { upgrades, machines, kubernetes, .. } = options;
-    if bug.is_some() || upgrades || machines || kubernetes {
+    if options.planted.is_some() || upgrades || machines || kubernetes {
         let others = "--machines, --upgrades, --kubernetes or --planted";
         bail!("--scene cannot be used with {others}");
     }
@@ -319,8 +319,8 @@ fn find_scene(name: &str, options: SimOptions, bug: Option<SimBug>) -> Result<Sc
     Ok(scene)
 }
 
-fn find_bug(name: &str) -> Result<SimBug> {
-    let all = SimBug::all();
+fn find_bug(name: &str) -> Result<InjectedBug> {
+    let all = InjectedBug::all();
     let found = all.iter().find(|(known, _)| known == name).map(|(_, bug)| *bug);
     found.with_context(|| {
         let names: Vec<&str> = all.iter().map(|(name, _)| name.as_str()).collect();
@@ -330,11 +330,11 @@ fn find_bug(name: &str) -> Result<SimBug> {
 
 /// Injects each bug in turn, and prints how many seeds the checkers needed to detect it.
 fn detect_each_bug(seeds: &RangeInclusive<u64>, options: SimOptions) -> Result<u8> {
-    let bugs = SimBug::all();
+    let bugs = InjectedBug::all();
     let progress = Progress::bar(bugs.len() as u64, "bugs");
     let mut missed = false;
     for (name, bug) in bugs {
-        let run = |seed| simulate_seed(SimOptions { seed, ..options }, Some(bug), None);
+        let run = |seed| simulate_seed(SimOptions { seed, planted: Some(bug), ..options }, None);
         match seeds.clone().map(run).find(|report| !report.failures.is_empty()) {
             Some(report) => {
                 let needed = report.seed - seeds.start() + 1;

@@ -47,8 +47,8 @@ enum LineOutcome {
 fn enter_line(session: &mut InProcess, line: &str) -> LineOutcome {
     drop(session.take_events());
     let until_us = session.lab().now() + COMMAND_TIMEOUT_US;
-    if let Err(text) = session.lab_mut().exec(CONSOLE, line) {
-        return LineOutcome::Ended(1, text);
+    if let Err(error) = session.lab_mut().try_exec(CONSOLE, line) {
+        return LineOutcome::Ended(1, error.message);
     }
     loop {
         for event in session.take_events() {

@@ -12,7 +12,7 @@ fn every_command_has_help_with_examples() {
     for command in commands.split(',') {
         let (status, help, errors) = run_line(&format!("{command} --help"));
         assert_eq!((status, errors.as_str()), (0, ""), "{command}");
-        assert!(help.contains(&format!("usage: etcd-lab {command}")), "{help}");
+        assert!(help.contains(&format!("Usage: etcd-lab {command}")), "{help}");
         assert!(help.contains("\nExamples:\n"), "{help}");
         assert_eq!(run_line(&format!("help {command}")).1, help);
     }

@@ -12,16 +12,16 @@ use crate::support::{TempDir, check_lessons, lessons_dir};
 fn record(scene: &str, inputs: Vec<SessionInput>) -> Draft {
     let course = publish::read(&lessons_dir()).expect("the built-in lessons").compile();
     let found = course.index.scenes.into_iter().find(|it| it.name == scene).unwrap_or_default();
-    let mut session = InProcess::new(Lab::new(found.options.clone()).expect("valid options"));
+    let mut session = InProcess::new(Lab::try_new(found.options.clone()).expect("valid options"));
     session.run_to_first_leader(60_000_000).expect("a leader");
     if let Some(script) = found.opening() {
-        session.lab_mut().apply(SessionInput::Opening { script }).expect("the scene's script");
+        session.lab_mut().try_apply(SessionInput::Opening { script }).expect("the scene's script");
     }
     session.run_until(40_000_000);
 
     let count = inputs.len();
     for input in inputs {
-        session.lab_mut().apply(input).expect("a valid input");
+        session.lab_mut().try_apply(input).expect("a valid input");
         session.run_until(session.lab().now() + 8_000_000);
     }
     let mut draft = Draft::new(scene, &found.options);
@@ -31,7 +31,7 @@ fn record(scene: &str, inputs: Vec<SessionInput>) -> Draft {
 }
 
 fn line(host: &str, line: &str) -> SessionInput {
-    SessionInput::line(host.into(), line.into())
+    SessionInput::Exec { host: host.into(), line: line.into() }
 }
 
 fn assert_passes(draft: &Draft) {

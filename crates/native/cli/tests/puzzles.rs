@@ -403,7 +403,7 @@ fn a_win_with_the_help_of_the_terminal_does_not_count() {
     let mut page = Conductor::new(replay(&puzzle.start()));
     let id = page.run.lab().world().member_id(1);
     let line = format!("etcdctl --endpoints=127.0.0.1:32379 move-leader {id:x}");
-    page.run.lab_mut().exec("client", &line).expect("a console");
+    page.run.lab_mut().try_exec("client", &line).expect("a console");
     page.run.run_until(page.run.lab().now() + 500_000);
     page.play("lab deliver all").expect("messages are in flight");
     assert_eq!(page.board(&puzzle).1, Verdict::Void);

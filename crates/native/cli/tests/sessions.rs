@@ -19,7 +19,7 @@ struct User {
 
 impl User {
     fn new(scene: &Scene, pause_us: Micros) -> User {
-        let lab = Lab::new(scene.options.clone()).expect("valid options");
+        let lab = Lab::try_new(scene.options.clone()).expect("valid options");
         let mut user = User { cluster: InProcess::new(lab), pause_us, editor: Default::default() };
         user.cluster.run_to_first_leader(60_000_000).expect("a leader");
         if let Some(script) = scene.opening() {
@@ -43,7 +43,7 @@ impl User {
     }
 
     fn send_input(&mut self, input: SessionInput) {
-        self.cluster.lab_mut().apply(input).expect("the input is accepted");
+        self.cluster.lab_mut().try_apply(input).expect("the input is accepted");
         self.pause();
     }
 

@@ -32,17 +32,6 @@ pub(crate) fn lessons_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(3).expect("the root").join("lessons")
 }
 
-/// The directories of `tests/promises` that have this file.
-pub(crate) fn versions_with_file(file: &str) -> Vec<PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/promises");
-    let entries = std::fs::read_dir(root).expect("the promises are there");
-    let mut dirs: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
-    dirs.retain(|path| path.join(file).exists());
-    assert!(!dirs.is_empty());
-    dirs.sort();
-    dirs
-}
-
 /// An empty directory that is removed when this value is dropped.
 pub(crate) struct TempDir(pub(crate) PathBuf);
 

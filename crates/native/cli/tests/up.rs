@@ -411,12 +411,15 @@ fn tokens_repeat_only_with_a_seed_and_the_clock_is_real() {
 }
 
 #[test]
-fn the_ctl_commands_of_earlier_versions_succeed() {
-    for version in crate::support::versions_with_file("ctl.txt") {
-        let dir = TempDir::new("up-promises");
-        let up = UpProcess::start(&dir, &[]);
-        for line in std::fs::read_to_string(version.join("ctl.txt")).unwrap().lines() {
-            up.ctl(line);
-        }
+fn ctl_passes_on_the_commands_of_lab() {
+    let dir = TempDir::new("up-lab-commands");
+    let up = UpProcess::start(&dir, &["--profile=3.6"]);
+    assert!(up.ctl("help").contains("partition"));
+    for line in ["partition m1|m2,m3", "heal", "reseed 7", "kill m3", "upgrade m3 3.7", "start m3"]
+    {
+        up.ctl(line);
     }
+    up.ctl("wait m3 --timeout 120s");
+    let (_, version) = read_response(send(&up.members[2], "GET /version", "", ""));
+    assert!(version.contains(r#""etcdserver":"3.7"#), "{version}");
 }

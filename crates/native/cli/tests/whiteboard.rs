@@ -74,7 +74,7 @@ fn check_answers(logs: &Logs, random: &mut SplitMix64) {
             game.play_move(played).unwrap_or_else(|refusal| panic!("{logs}: {played}: {refusal}"));
         }
         assert_eq!(game.board().violations().next(), None, "{logs}: {goal:?}");
-        Logs::of_board(&game.board())
+        game.board().logs()
     };
     for (member, log) in logs.0.iter().enumerate() {
         let has_won = reach(Goal::Elect { member }).0[member].is_leader;
@@ -92,11 +92,11 @@ fn check_answers(logs: &Logs, random: &mut SplitMix64) {
     }
     let (mut game, _) = start(logs, None);
     let drawn = (0..logs.0.len()).map(|it| Log { term: Some(logs.term(it)), ..logs.0[it].clone() });
-    assert_eq!(Logs::of_board(&game.board()), Logs(drawn.collect()));
+    assert_eq!(game.board().logs(), Logs(drawn.collect()));
     let safe = &logs.0[answers.can_win[0]].entries[..answers.safe_through];
     for _ in 0..40 {
         play_random_move(&mut game, random);
-        let now = Logs::of_board(&game.board());
+        let now = game.board().logs();
         let is_new_leader = |log: &&Log| {
             log.is_leader && (0..logs.0.len()).all(|it| log.term > Some(logs.term(it)))
         };
@@ -120,7 +120,7 @@ fn check_history(logs: &Logs) -> Option<bool> {
     }
 
     assert_eq!(game.board().violations().next(), None, "{logs}");
-    let reached = Logs::of_board(&game.board());
+    let reached = game.board().logs();
     for (member, (drawn, real)) in logs.0.iter().zip(&reached.0).enumerate() {
         let has_term = drawn.term.is_some() || drawn.is_leader;
         let term = if has_term { Some(logs.term(member)) } else { real.term };
@@ -193,7 +193,7 @@ fn positions_that_real_members_reach_violate_nothing_and_get_true_answers() {
         game.play(&Command::HoldWrites { members }).expect("a member");
         for step in 1..=90 {
             play_random_move(&mut game, &mut random);
-            let logs = Logs::of_board(&game.board());
+            let logs = game.board().logs();
             assert_eq!(Answers::new(&logs).violations, [], "seed {seed}: {logs}");
             if step % 45 == 0 {
                 check_answers(&logs, &mut random);
@@ -314,6 +314,22 @@ fn a_drawn_cluster_survives_restarts_and_runs_on_by_itself() {
         ["impossible logs: Entry 3 of m2", "one member for each log; it has 3", "not in this lab"]
     {
         assert!(errors.contains(error), "{errors}");
+    }
+}
+
+#[test]
+fn the_json_names_each_violated_invariant() {
+    for (logs, name) in [
+        ("1,_,1/1/1", "no-holes"),
+        ("2,1/-/-", "terms-never-decrease"),
+        ("1,1,3/1,2,3/1", "log-matching"),
+        ("1,leader,term=2/1,leader,term=2/1", "election-safety"),
+        ("1,leader,term=1/1,1/1", "leader-append-only"),
+        ("1,2,term=2/1,term=1/1,term=1", "election-restriction"),
+        ("1,1,commit=2/1/1", "leader-completeness"),
+    ] {
+        let (_, report, _) = run(&mut etcd_lab(&["puzzles", "ask", logs, "--json"]));
+        assert!(report.contains(&format!("\"{name}\"")), "{logs}: {report}");
     }
 }
 

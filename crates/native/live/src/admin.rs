@@ -72,7 +72,7 @@ pub(crate) async fn call(
                 provider.assign(&root, world.member_config(member).unix_ns(world.now())).ok()
             } else {
                 let token = *driver.admin.root_token.get_or_insert_with(transport::os::random_u64);
-                world.tell_member(member, Control::AssignRootToken(token).into());
+                world.tell_member(member, member::Input::Control(Control::AssignRootToken(token)));
                 Some(token.to_string())
             };
         }

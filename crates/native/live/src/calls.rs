@@ -396,7 +396,7 @@ impl Calls {
     }
 
     /// Adds each watcher's client to its member's name, and returns the client of each lease.
-    pub(crate) fn name_clients(&self, world: &World, report: &mut history::Report) -> Vec<String> {
+    pub(crate) fn name_clients(&self, world: &World, report: &mut history::Report) {
         for OpenCall { route, watchers, .. } in self.open.values() {
             let member = world.name(ActorId::Member(route.member));
             for OpenRequest { range: (key, end), .. } in watchers.values() {
@@ -407,11 +407,9 @@ impl Calls {
                 }
             }
         }
-        report
-            .leases
-            .iter()
-            .map(|it| self.lease_holders.get(&it.id).cloned().unwrap_or_default())
-            .collect()
+        for lease in &mut report.leases {
+            lease.holder = self.lease_holders.get(&lease.id).cloned();
+        }
     }
 }
 

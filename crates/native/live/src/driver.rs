@@ -311,14 +311,6 @@ impl Driver {
     fn update_page(&mut self) {
         let events = self.cluster.take_events();
         let Some(mut page) = self.page.take() else { return };
-        for event in &events {
-            if let lab::LabEvent::Done { exec, .. } = *event
-                && let Some((call, report)) =
-                    page.answers.call_of(exec).zip(self.cluster.lab_mut().take_line_report(exec))
-            {
-                page.answers.with_frame(frame::FromLab::LineReport { call, report });
-            }
-        }
         if page.send_updates(self, events) {
             self.page = Some(page);
         } else {

@@ -67,10 +67,10 @@ impl Page {
     /// tells the page that another has replaced it.
     pub(crate) fn detach(self, lab: &mut Lab, is_replaced: bool) {
         for edit in self.edits {
-            let _ = lab.edited("client", edit, None);
+            let _ = lab.try_apply(SessionInput::Edited { host: "client".into(), edit, text: None });
         }
         for host in self.terminals {
-            let _ = lab.interrupt(&host);
+            let _ = lab.try_apply(SessionInput::Interrupt { host });
         }
         if is_replaced {
             let _ = self.stream.try_send(Bytes::from_static(&[0; 4]));
@@ -111,7 +111,7 @@ impl Page {
         let Driver { cluster, clients, calls, .. } = driver;
         let world = cluster.lab().world();
         let now = Instant::now();
-        events.into_iter().for_each(|event| self.forward_event(cluster.lab(), event));
+        events.into_iter().for_each(|event| self.forward_event(event));
         let members = 0..world.member_count() as u16;
         members.filter(|it| !world.process(*it).is_alive()).for_each(|it| self.answers.ended(it));
         self.answers.check_health(|port| world.is_settled(port));
@@ -135,22 +135,23 @@ impl Page {
     }
 
     /// Passes on an event of a terminal. Those of an earlier page's lines have no call.
-    fn forward_event(&mut self, lab: &lab::Lab, event: LabEvent) {
+    fn forward_event(&mut self, event: LabEvent) {
         let call_of = |exec| self.answers.call_of(exec);
         let message = match event {
-            LabEvent::Output { exec, stderr, text } => {
+            LabEvent::Output { exec, stderr, text, .. } => {
                 call_of(exec).map(|call| FromLab::Output { call, stderr, text })
             }
-            LabEvent::Hint { exec, text } => {
-                call_of(exec).map(|call| FromLab::Hint { call, tip: lab.tip(exec, &text) })
-            }
+            LabEvent::Hint { exec, tip } => call_of(exec).map(|call| FromLab::Hint { call, tip }),
             LabEvent::Unfinished { exec } => call_of(exec).map(|call| FromLab::Unfinished { call }),
             LabEvent::Taken { exec, by } => {
                 let by = call_of(by).unwrap_or(0);
                 self.answers.forget(exec).map(|call| FromLab::Taken { call, by })
             }
-            LabEvent::Done { exec, code, output, after } => {
+            LabEvent::Done { exec, code, output, after, report } => {
                 if let Some(call) = self.answers.done(exec) {
+                    if let Some(report) = report {
+                        self.answers.with_frame(FromLab::LineReport { call, report: *report });
+                    }
                     self.answers.with_frame(FromLab::Done { call, code, output, after });
                 }
                 None
@@ -213,7 +214,7 @@ impl PageServer for AttachedSession<'_> {
             self.page.edits.remove(edit);
         }
         let host = input.host().map(String::from);
-        let applied = self.cluster.lab_mut().apply(input)?;
+        let applied = self.cluster.lab_mut().try_apply(input)?;
         if let Applied::Started(_) = applied {
             self.page.terminals.extend(host);
         }
@@ -252,13 +253,10 @@ impl PageServer for AttachedSession<'_> {
 
     fn on_history_query(&mut self, call: u64, query: &member::history::Query) {
         let mut report = self.cluster.history(query);
-        let holders =
-            report.as_mut().map(|it| self.calls.name_clients(self.cluster.lab().world(), it));
-        // `Report` is a stable type that cannot grow, so the holders of its leases follow it.
-        self.send(&FromLab::Timeline {
-            call,
-            answer: frame::encode(&(report, holders.unwrap_or_default())),
-        });
+        if let Some(report) = &mut report {
+            self.calls.name_clients(self.cluster.lab().world(), report);
+        }
+        self.send(&FromLab::Timeline { call, answer: frame::encode(&report) });
     }
 
     fn on_inside_query(&mut self, call: u64, query: &member::history::inside::Query) {

@@ -110,7 +110,8 @@ impl SingleMember {
 
     /// Gives the member these inputs now.
     pub fn run_turn(&mut self, inputs: Vec<Input>) -> Vec<Output> {
-        let outputs = self.member.turn(self.now, inputs);
+        let effects = self.member.step(self.now, inputs);
+        let outputs = Vec::from_iter(effects.into_iter().filter_map(member::Effect::into_output));
         for output in &outputs {
             match output {
                 Output::Disk { op, ops } => {
@@ -122,7 +123,7 @@ impl SingleMember {
                         unread.push_back(message.clone());
                     }
                 }
-                Output::Fatal { reason } => panic!("our member cannot go on: {reason}"),
+                Output::Fatal(reason) => panic!("our member cannot go on: {reason}"),
                 _ => {}
             }
         }

@@ -256,7 +256,7 @@ impl<'a> Driver<'a> {
             Output::Trace(_) => {}
             Output::Exited => self.exit_reason = self.caught_signal.map(ExitReason::Stopped),
             Output::Removed => self.exit_reason = Some(ExitReason::Removed),
-            Output::Fatal { reason } => self.exit_reason = Some(ExitReason::Failed(reason)),
+            Output::Fatal(error) => self.exit_reason = Some(ExitReason::Failed(error.message)),
         }
     }
 

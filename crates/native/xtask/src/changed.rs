@@ -22,7 +22,7 @@ const READERS: [(&str, &str); 8] = [
     ("tests/conformance/", "test-support"),
     ("tests/data/", "test-support"),
     ("tests/procedures/", "etcd-lab"),
-    ("tests/promises/", "etcd-lab"),
+    ("tests/stored/", "etcd-lab"),
 ];
 
 /// The files that differ from `since`. By default these are the uncommitted changes or, if there are

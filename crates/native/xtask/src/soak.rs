@@ -40,7 +40,7 @@ const PROPERTY_CASES: &str = "5000";
 type PartFn = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, PartFn); 24] = [
+const PARTS: [(&str, &str, PartFn); 23] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -80,7 +80,6 @@ const PARTS: [(&str, &str, PartFn); 24] = [
         "a type check for macOS and Windows, and with the oldest supported Rust",
         crate::other_systems::check,
     ),
-    ("semver", "the stable Rust API, compared with the commit that fixed it", semver),
     ("sweeps", "all other native tests, with every item of their sweeps", run_sweeps),
     ("properties", "many cases of each property test", run_property_tests),
     (
@@ -251,24 +250,6 @@ fn lint_wasm(workspace: &Workspace) -> Result<()> {
     run(clippy.args(["--", lint_option()]))
 }
 
-/// See `docs/rust-api.md`.
-const API_BASELINE: &str = "403343d2";
-/// It must read the JSON of the installed rustdoc.
-const SEMVER_CHECKS: &str = "cargo-semver-checks@0.49.0";
-
-fn semver(workspace: &Workspace) -> Result<()> {
-    let tools = workspace.scratch_path("semver");
-    // The tool's manifest optimises its dependencies, which takes longer than its one run.
-    let mut install = cargo(&workspace.root);
-    install.args(["install", "--locked", "--debug", SEMVER_CHECKS, "--root"]).arg(&tools);
-    install.arg(r#"--config=profile.dev.package."*".opt-level=0"#);
-    run(install.env("CARGO_PROFILE_DEV_DEBUG", "false"))?;
-    let mut check = Command::new(tools.join("bin/cargo-semver-checks"));
-    check.args(["semver-checks", "--baseline-rev", API_BASELINE, "--release-type=minor"]);
-    check.args(["--package=lab", "--package=member", "--package=proto", "--all-features"]);
-    run(check.current_dir(&workspace.root))
-}
-
 /// The command that runs the test targets of this name, one test at a time.
 pub(crate) fn test_command(workspace: &Workspace, target: &str) -> Result<Command> {
     // A browser test runs the program.
@@ -353,7 +334,7 @@ const SMOKE_TESTS: [&str; 16] = [
     "end_to_end::leader_failure",
     "end_to_end::keys_pause",
     "editor::the_restore_lesson",
-    "promises::old_links",
+    "stored::old_links",
     "equal_runs::",
     "layout::menus",
     "activities::the_playground_and_the_drills",

@@ -29,7 +29,7 @@ const TRANSLATION_FUNCTIONS: [(&str, Arguments); 4] = [
     ("texts", Arguments::All),
 ];
 /// The directories of the Rust sources whose texts the page translates.
-pub const SOURCE_DIRS: [&str; 14] = [
+pub const SOURCE_DIRS: [&str; 15] = [
     "crates/course/judge/src/",
     "crates/sim/cluster/src/",
     "crates/course/drills/src/",
@@ -43,6 +43,7 @@ pub const SOURCE_DIRS: [&str; 14] = [
     "crates/lab/host/src/complete/",
     "crates/lab/host/src/tips/",
     "crates/sim/board/src/",
+    "crates/sim/session-input/src/manual/",
     "crates/etcd/raft-rules/src/",
 ];
 

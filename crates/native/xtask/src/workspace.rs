@@ -70,7 +70,7 @@ pub fn crates(root: &Path) -> Result<Vec<Crate>> {
     let mut found = Vec::new();
     for top in ["crates", "tests", "web"] {
         for path in files_below(&root.join(top))? {
-            if !path.ends_with("Cargo.toml") || path.starts_with(root.join("tests/promises")) {
+            if !path.ends_with("Cargo.toml") {
                 continue;
             }
             let manifest = std::fs::read_to_string(&path)?;

@@ -183,11 +183,9 @@ impl TlsFlags {
 
     /// Like `load`, with the gateway's own certificate if it has one.
     fn load_with_gateway(&self, files: &dyn Files) -> Result<TlsInfo, String> {
-        let mut info = self.load(files)?;
-        if let Some((cert, _)) = self.load_client_pair(files)? {
-            member::tls_policy::set_gateway_certificates(&mut info, &cert);
-        }
-        Ok(info)
+        let info = self.load(files)?;
+        let gateway_cert = self.load_client_pair(files)?.map(|(cert, _)| cert);
+        Ok(TlsInfo { gateway_cert, ..info })
     }
 
     /// Reads the separate certificate and key for outgoing connections, if there are any.

@@ -24,7 +24,7 @@ use frame::{
 use lab::answers::Answers;
 use lab::checkpoints::Lineage;
 use lab::{Lab, Micros, stepping};
-use member::{Input, MemberConfig, MemberStatus};
+use member::{Input, MemberStatus};
 
 use crate::event_loop::{BarrierBenchmark, LoadBenchmark};
 use crate::member_instance::{BatchRef, BatchReply};
@@ -151,10 +151,13 @@ impl Conductor {
         let machine_has_trapped = Rc::default();
         let mut machines = 0..;
         let world = WorldOptions::new(options.seed);
-        let lab = Lab::with_console(options, world, MemberConfig::default(), |options| {
-            let machine = machines.next().unwrap_or_default();
-            Box::new(RemoteConsole::new(machine, &options, Rc::clone(&machine_has_trapped)))
-        })?;
+        let lab = Lab::from_config(
+            lab::LabConfig { world, ..lab::LabConfig::new(options) },
+            |options| {
+                let machine = machines.next().unwrap_or_default();
+                Box::new(RemoteConsole::new(machine, &options, Rc::clone(&machine_has_trapped)))
+            },
+        )?;
         let mut conductor = Conductor {
             control,
             lab,

@@ -1,8 +1,7 @@
 //! Applies inputs, new or replayed, and reports their output to the page and the transcript.
 
-use frame::board::Command;
 use frame::session::{DIRECT_HOST, Event, REPLAYED_CALL_MIN, RecordedInput, SessionInput};
-use frame::{CommandEnd, FromLab, Step};
+use frame::{CommandEnd, FromLab, LineReport, Step};
 use lab::{Applied, Lab, LabEvent};
 
 use crate::conductor::{Conductor, post};
@@ -19,14 +18,11 @@ impl Conductor {
     pub(crate) fn apply_new_input(&mut self, new_input: SessionInput) -> Result<Applied, String> {
         let index = self.lab.record().len() as u32;
         let entry = self.transcript_entry(&new_input);
-        let applied = self.lab.apply(new_input.clone())?;
+        let applied = self.lab.try_apply(new_input.clone()).map_err(|error| error.message)?;
         self.control.pending_inputs.clear();
         self.control.replayed_inputs = self.control.replayed_inputs.min(index);
         self.transcript.push(entry);
-        if let (SessionInput::Act(_) | SessionInput::Exec { .. }, Applied::Done(_)) =
-            (&new_input, &applied)
-            && !new_input.is_suspend()
-        {
+        if matches!(new_input, SessionInput::Act(_) | SessionInput::Intervention(_)) {
             let call = REPLAYED_CALL_MIN + u64::from(index);
             self.transcript
                 .push(FromLab::Acted { call, result: Ok(applied.clone().into_output()) });
@@ -51,7 +47,7 @@ impl Conductor {
     pub(crate) fn can_apply_next_recorded(&self) -> bool {
         crate::hooks::machines_are_ready()
             || match self.control.pending_inputs.front().map(|input| &input.what) {
-                Some(SessionInput::HiddenExec { line, .. }) => Command::parse_line(line).is_ok(),
+                Some(SessionInput::Manual(_) | SessionInput::Intervention(_)) => true,
                 Some(SessionInput::Exec { host, .. }) => host == DIRECT_HOST,
                 Some(SessionInput::Act(action)) => !remote_console::is_needed_for(action),
                 _ => false,
@@ -68,7 +64,7 @@ impl Conductor {
         let call = REPLAYED_CALL_MIN + u64::from(index);
         let entry = self.transcript_entry(&input);
         self.record_and_post(entry.clone(), entry);
-        let applied = self.lab.apply_recorded(input.clone());
+        let applied = self.lab.apply_recorded(input.clone()).map_err(|error| error.message);
         self.report_action_result(index);
         self.extend_lineage();
         self.dirty = true;
@@ -144,7 +140,7 @@ impl Conductor {
                 LabEvent::MemberEnded { actor } => self.end_member(actor),
                 LabEvent::Time(_) if self.is_seeking() => {}
                 LabEvent::Time(action) => self.handle_time_action(None, &action),
-                LabEvent::Output { exec, stderr, text } => {
+                LabEvent::Output { exec, stderr, text, .. } => {
                     self.output_bytes = self.output_bytes.saturating_add(text.len());
                     self.output_ms = crate::hooks::now_ms();
                     self.report_line(exec, |call| FromLab::Output {
@@ -153,8 +149,8 @@ impl Conductor {
                         text: text.clone(),
                     });
                 }
-                LabEvent::Done { exec, code, output, after } => {
-                    self.finish_line(exec, code, output, after);
+                LabEvent::Done { exec, code, output, after, report } => {
+                    self.finish_line(exec, code, output, after, report);
                 }
                 LabEvent::Unfinished { exec } => {
                     self.report_line(exec, |call| FromLab::Unfinished { call });
@@ -182,8 +178,7 @@ impl Conductor {
                         event: event.clone(),
                     });
                 }
-                LabEvent::Hint { exec, text } => {
-                    let tip = self.lab.tip(exec, &text);
+                LabEvent::Hint { exec, tip } => {
                     self.report_line(exec, |call| FromLab::Hint { call, tip: tip.clone() });
                 }
                 LabEvent::Profile { profile } if self.answers.has_new_line() => {
@@ -197,7 +192,14 @@ impl Conductor {
         }
     }
 
-    fn finish_line(&mut self, exec: u64, code: i32, output: String, after: CommandEnd) {
+    fn finish_line(
+        &mut self,
+        exec: u64,
+        code: i32,
+        output: String,
+        after: CommandEnd,
+        report: Option<Box<LineReport>>,
+    ) {
         if let Some(call) = self.answers.done(exec) {
             let kept = replayed_call_id(&self.lab, exec);
             let no_output = String::new();
@@ -213,8 +215,8 @@ impl Conductor {
                 if let Some(result) = self.lab.results().get(&index).copied() {
                     self.answers.with_frame(FromLab::Session(Event::Finished { index, result }));
                 }
-                if let Some(report) = self.lab.take_line_report(exec) {
-                    self.answers.with_frame(FromLab::LineReport { call, report });
+                if let Some(report) = report {
+                    self.answers.with_frame(FromLab::LineReport { call, report: *report });
                 }
                 self.answers.with_frame(FromLab::Done { call, code, output, after });
             }

@@ -3,7 +3,6 @@
 //!
 //! Every `Display` is English. The page translates a [`Sentence`].
 
-mod command;
 mod outcome;
 mod puzzle;
 mod sentences;
@@ -11,16 +10,17 @@ mod text;
 pub mod whiteboard;
 
 use host_query::Value;
-use primitives::{MessageKind, Micros, Role};
+use primitives::{Micros, Role};
 use serde::{Deserialize, Serialize};
 use session_input::{Moment, SessionLog};
 
-pub use command::{Command, GroupAction, MemberAction, MessageAction, MessageRef, Move, Offer};
 pub use outcome::{Event, Outcome, Refusal, VoteRefusal};
 pub use puzzle::{Payoff, Puzzle, PuzzleText, Source, Verdict, input_for_line, session_log};
 pub use raft_rules::{LogEntry, Rule, RuleSet};
 pub use sentences::Sentence;
-pub use text::message_name;
+pub use session_input::manual::{
+    Command, GroupAction, MemberAction, MessageAction, MessageRef, Move, Offer, message_name,
+};
 
 /// No command takes more virtual time than this.
 pub const COMMAND_US: Micros = 250_000;
@@ -153,6 +153,18 @@ impl PlayedMove {
 }
 
 impl Board {
+    /// The members' position, as a whiteboard draws it.
+    pub fn logs(&self) -> whiteboard::Logs {
+        let log = |member: &BoardMember| whiteboard::Log {
+            entries: member.log.iter().map(|cell| cell.entry.term).collect(),
+            term: Some(member.term),
+            commit: member.commit as usize,
+            is_leader: member.is_up && member.role == Role::Leader,
+            label: None,
+        };
+        whiteboard::Logs(self.members.iter().map(log).collect())
+    }
+
     /// The violated properties, with the checkers' texts.
     pub fn violations(&self) -> impl Iterator<Item = (Property, &str)> {
         self.properties.iter().filter_map(|(property, text)| Some((*property, text.as_deref()?)))
@@ -200,21 +212,3 @@ impl Board {
         terms
     }
 }
-
-/// The kinds of message between members, with their names in a command.
-const MESSAGE_KINDS: [(MessageKind, &str); 14] = [
-    (MessageKind::PreVote, "pre-vote"),
-    (MessageKind::PreVoteReply, "pre-vote-reply"),
-    (MessageKind::Vote, "vote"),
-    (MessageKind::VoteReply, "vote-reply"),
-    (MessageKind::Append, "append"),
-    (MessageKind::AppendReply, "append-reply"),
-    (MessageKind::Heartbeat, "heartbeat"),
-    (MessageKind::HeartbeatReply, "heartbeat-reply"),
-    (MessageKind::ReadIndex, "read-index"),
-    (MessageKind::ReadIndexReply, "read-index-reply"),
-    (MessageKind::Snapshot, "snapshot"),
-    (MessageKind::TimeoutNow, "timeout-now"),
-    (MessageKind::Propose, "proposal"),
-    (MessageKind::Other, "other"),
-];

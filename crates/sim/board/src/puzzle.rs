@@ -78,13 +78,6 @@ pub struct Payoff {
     pub aftermath: Vec<BoardMember>,
 }
 
-impl Command {
-    /// The input that plays this command.
-    pub fn to_input(&self) -> SessionInput {
-        SessionInput::HiddenExec { host: "client".into(), line: self.to_string() }
-    }
-}
-
 /// The input for a `lab` command line: one of manual mode, or an action such as `lab cut 'm1|m2'`.
 pub fn input_for_line(line: &str) -> Result<SessionInput, String> {
     let words = line.split_whitespace().skip(1).map(|word| word.trim_matches('\'').to_string());

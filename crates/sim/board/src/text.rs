@@ -4,12 +4,7 @@ use std::fmt::{self, Display};
 
 use primitives::MessageKind;
 
-use crate::{Board, BoardMember, MESSAGE_KINDS, Message, PlayedMove, Property, RequestState};
-
-/// The name of a kind of message in a command.
-pub fn message_name(kind: MessageKind) -> &'static str {
-    MESSAGE_KINDS.iter().find(|(known, _)| *known == kind).map_or("other", |(_, name)| name)
-}
+use crate::{Board, BoardMember, Message, PlayedMove, Property, RequestState};
 
 impl Property {
     pub const ALL: [Property; 8] = [

@@ -17,14 +17,9 @@ use crate::{
 };
 
 impl World {
-    /// Runs an action now. Returns the output of the `lab` command, or its one-line error.
+    /// Runs an action now. Returns the output of the `lab` command.
     pub fn try_act(&mut self, action: &Action) -> Result<String, LabError> {
         self.apply_action_at(self.now(), action)
-    }
-
-    /// [`World::try_act`] with the error as text.
-    pub fn act(&mut self, action: &Action) -> Result<String, String> {
-        self.try_act(action).map_err(|error| error.message)
     }
 
     /// Runs an action that is due at `time`. No later event has been processed yet.

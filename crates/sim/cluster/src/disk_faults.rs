@@ -5,7 +5,7 @@
 //! one stored bit, even under a running member, and can be repaired until that byte is overwritten.
 
 use member::rng::{Purpose, random_range};
-use member::{DiskOp, Input, MemberBug, Output};
+use member::{DiskOp, Effect, Input, MemberBug, Output};
 use primitives::fill;
 use session_input::{Action, DiskFault, ProcessAction};
 
@@ -255,10 +255,10 @@ impl World {
         &mut self,
         time: Micros,
         actor: MemberIndex,
-        outputs: &[Output],
+        effects: &[Effect],
     ) -> bool {
         let percent = u64::from(self.options.crash_at_start_percent);
-        let first = outputs.iter().find_map(|output| match output {
+        let first = effects.iter().find_map(|effect| match effect.output()? {
             Output::Disk { op: 0, ops } => Some(ops),
             _ => None,
         });

@@ -47,3 +47,10 @@ impl fmt::Display for LabError {
 }
 
 impl std::error::Error for LabError {}
+
+/// For checkers, whose findings are text.
+impl From<LabError> for String {
+    fn from(error: LabError) -> String {
+        error.message
+    }
+}

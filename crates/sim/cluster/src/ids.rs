@@ -1,7 +1,7 @@
 //! Identifiers that would otherwise be easy to confuse.
 //!
 //! A member is a [`MemberIndex`] and a host a [`HostId`]. Both are a plain `u16` in [`ActorId`] and
-//! in public signatures, which the stable API exposes.
+//! in public signatures.
 
 pub(crate) use timeline::facts::{HostId, MemberIndex};
 

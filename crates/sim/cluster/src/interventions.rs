@@ -64,7 +64,7 @@ impl World {
         }
 
         for member in members {
-            self.send_input(time, member, Control::ElectionTimeout.into());
+            self.send_input(time, member, Input::Control(Control::ElectionTimeout));
             self.record_instant_fault(time, FaultKind::Timeout { member });
             let name = &self.members[member].name;
             self.log.record_action(time, name, fill("its election timeout is cut short", &[]));

@@ -9,7 +9,6 @@ mod added_members;
 mod address;
 mod bootstrap;
 mod checkers;
-mod compat;
 mod data_dir_report;
 mod data_dirs;
 mod delays;
@@ -55,7 +54,6 @@ pub use actor::{
     MemberEvent, MemberStart, OpenSocket, PeerTls, Prompt, Socket, SocketOwner, Volume,
 };
 pub use checkers::{CheckedCounts, EventCounts};
-pub use compat::*;
 pub use data_dir_report::{DATABASE, count_keys};
 pub use delays::{Delay, DelayKind, Trigger};
 pub use disk_faults::DiskTally;

@@ -6,7 +6,7 @@
 //! is a large append, which the disk keeps, so it is copied.
 
 use bytes::Bytes;
-use member::{DiskOp, Output};
+use member::{DiskOp, Effect, Output};
 
 use crate::TurnResult;
 
@@ -31,7 +31,7 @@ pub fn restore_payloads(
     }
     let mut sizes = sizes.iter();
     for_each_payload(done, |part| *part = rest.split_to(sizes.next().copied().unwrap_or(0)));
-    for output in done.iter_mut().flat_map(|turn| &mut turn.outputs) {
+    for output in outputs(done) {
         let Output::Disk { ops, .. } = output else { continue };
         for op in ops {
             if let DiskOp::Append { bytes, .. } = op
@@ -44,8 +44,12 @@ pub fn restore_payloads(
     Ok(())
 }
 
+fn outputs(done: &mut [TurnResult]) -> impl Iterator<Item = &mut Output> {
+    done.iter_mut().flat_map(|turn| &mut turn.effects).filter_map(Effect::output_mut)
+}
+
 fn for_each_payload(done: &mut [TurnResult], mut take: impl FnMut(&mut Bytes)) {
-    for output in done.iter_mut().flat_map(|turn| &mut turn.outputs) {
+    for output in outputs(done) {
         match output {
             Output::Peer { bytes, .. } => take(bytes),
             Output::Message { message, .. } => take(message),
@@ -93,7 +97,7 @@ mod tests {
         ];
         let last = vec![Output::Message { call: 3, message: "events".into() }];
         let done = [(outputs, 9), (last, 8)].map(|(outputs, digest)| TurnResult {
-            outputs,
+            effects: outputs.into_iter().map(Effect::Output).collect(),
             digest,
             decisions: Vec::new(),
         });
@@ -106,7 +110,9 @@ mod tests {
         assert!(restore_payloads(&mut bare, &sizes, all.slice(1..)).is_err());
         restore_payloads(&mut bare, &sizes, all.clone()).unwrap();
         assert_eq!(bare, done);
-        let Output::Peer { bytes, .. } = &bare[0].outputs[0] else { panic!("another order") };
+        let Effect::Output(Output::Peer { bytes, .. }) = &bare[0].effects[0] else {
+            panic!("another order")
+        };
         assert_eq!(bytes.as_ptr(), all.as_ptr(), "a copy");
     }
 }

@@ -39,10 +39,12 @@ pub enum InjectedBug {
     NoHealing,
     /// A bug injected into the members themselves.
     Member(MemberBug),
+    /// A rule of Raft or etcd is switched off in all members.
+    RuleOff(raft_rules::Rule),
 }
 
 impl InjectedBug {
-    /// One bug of each kind, with its command-line name.
+    /// The bugs that have a name on the command line.
     pub fn all() -> Vec<(String, InjectedBug)> {
         let of_world = [
             ("lying-disk", InjectedBug::LyingDisk { bytes: 400 }),

@@ -27,7 +27,6 @@ impl World {
     }
 
     /// The answer to [`Query::Diagnosis`], with the machines' inspections.
-    #[doc(hidden)]
     #[cold]
     pub fn encode_diagnosis(&self, inspections: Vec<Vec<u8>>) -> Vec<u8> {
         self.encode_facts(0, self.now(), inspections)
@@ -35,7 +34,6 @@ impl World {
 
     /// Appends a member's disk to the encoding of its memory, which makes an encoded
     /// `inside::Report`. Call [`World::catch_up`] first.
-    #[doc(hidden)]
     #[cold]
     pub fn complete_inside_report(&self, actor: Option<u16>, mut memory: Vec<u8>) -> Vec<u8> {
         let mut disk = Disk::default();

@@ -10,7 +10,7 @@
 
 use std::hash::{Hash, Hasher};
 
-use member::{Input, Member, Output};
+use member::{Effect, Input, Member};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::{Xxh3, xxh3_64, xxh3_64_with_seed};
 
@@ -32,12 +32,20 @@ impl TurnTrace {
         outputs.hash(&mut self.0);
         self.0.finish()
     }
+
+    /// Covers the outputs. The other effects only report the member's state.
+    pub(crate) fn end_member_turn(mut self, effects: &[Effect]) -> u64 {
+        let outputs = effects.iter().filter_map(Effect::output);
+        outputs.clone().count().hash(&mut self.0);
+        outputs.for_each(|output| output.hash(&mut self.0));
+        self.0.finish()
+    }
 }
 
 /// The result of a member's turn.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TurnResult {
-    pub outputs: Vec<Output>,
+    pub effects: Vec<Effect>,
     /// Its part of the trace hash ([`TurnTrace`]).
     pub digest: u64,
     pub decisions: Vec<raft_rules::Decision>,
@@ -48,12 +56,12 @@ impl TurnResult {
     pub fn of(member: &mut Member, time: Micros, inputs: Vec<Input>) -> Self {
         let trace = TurnTrace::begin(time, &inputs);
         let is_sampled = crate::metrics::is_scrape_due(time, &inputs);
-        let (mut outputs, decisions) = member.observed_turn(time, inputs);
-        let digest = trace.end(&outputs);
+        let (mut effects, decisions) = member.observed_step(time, inputs);
+        let digest = trace.end_member_turn(&effects);
         if is_sampled {
-            outputs.extend(crate::metrics::sample_output(member));
+            effects.extend(member.metrics().map(|sample| Effect::Metrics(Box::new(sample))));
         }
-        TurnResult { outputs, digest, decisions }
+        TurnResult { effects, digest, decisions }
     }
 }
 

@@ -48,7 +48,7 @@ impl Cluster {
     }
 
     fn apply_action(&mut self, kind: ProcessAction, member: &str) {
-        self.world.act(&Action::Member { kind, member: member.into() }).unwrap();
+        self.world.try_act(&Action::Member { kind, member: member.into() }).unwrap();
         self.process_notices();
     }
 
@@ -169,7 +169,7 @@ fn the_overview_follows_the_leader_with_a_quorum_whatever_the_windows() {
         let first = format!("m{}", cluster.leader().expect("a leader") + 1);
         let others = ["m1", "m2", "m3"].map(String::from).into_iter().filter(|it| *it != first);
         let groups = vec![vec![first.clone()], others.collect()];
-        cluster.world.act(&Action::Cut { groups }).unwrap();
+        cluster.world.try_act(&Action::Cut { groups }).unwrap();
         cluster.run_until(9_000_000);
         cluster.apply_action(ProcessAction::Kill, &first);
         cluster.run_until(9_500_000);
@@ -233,7 +233,7 @@ fn the_sequence_is_the_same_for_every_window_width_and_queries_change_nothing() 
             vec![member_name(leader)],
             vec![member_name((leader + 1) % 3), member_name((leader + 2) % 3)],
         ];
-        cluster.world.act(&Action::Cut { groups }).unwrap();
+        cluster.world.try_act(&Action::Cut { groups }).unwrap();
         for tenth in 51..=100 {
             cluster.run_until(tenth * 100_000);
             if is_observed {
@@ -288,7 +288,7 @@ fn reseeding_changes_the_election_of_running_and_of_restarted_members() {
     for restarts in [false, true] {
         let elected_at = |seed| {
             let (mut cluster, leader) = cluster_with_leader(u64::MAX);
-            cluster.world.act(&Action::Reseed { seed }).unwrap();
+            cluster.world.try_act(&Action::Reseed { seed }).unwrap();
             cluster.apply_action(ProcessAction::Kill, &member_name(leader));
             for follower in
                 [1, 2].map(|by| member_name((leader + by) % 3)).iter().filter(|_| restarts)

@@ -1,7 +1,6 @@
 //! The queries that a host answers between its turns, as plain data. A query is never an input.
 //!
-//! Goals and drills are here, and not in `course/`, because `cluster::Console` names them and the
-//! stable API names that trait.
+//! Goals and drills are here, and not in `course/`, because `cluster::Console` names them.
 
 pub mod command_line;
 mod completion;

@@ -142,37 +142,17 @@ pub struct GoalView {
     pub reason: String,
     /// The same for translation, unless the goal has a message of its own.
     pub sentence: Option<primitives::Sentence>,
+    /// The kind of that sentence, if it has one.
+    pub kind: Option<ReasonKind>,
 }
 
-/// A property of an unmet goal's reason. It travels as a part of the sentence that is never shown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
+/// A property of an unmet goal's reason.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReasonKind {
     /// The learner has used the right command, and the reason names what is wrong with it.
     NearMiss,
     /// The reason names no difference between the attempt and the goal.
     Vague,
-}
-
-impl ReasonKind {
-    fn part(self) -> &'static str {
-        match self {
-            ReasonKind::NearMiss => "near miss",
-            ReasonKind::Vague => "vague",
-        }
-    }
-
-    pub fn mark(self, reason: primitives::Sentence) -> primitives::Sentence {
-        reason.with(self.part(), primitives::Sentence::default())
-    }
-
-    pub fn is_on(self, reason: &primitives::Sentence) -> bool {
-        reason.part(self.part()).is_some()
-    }
-
-    pub fn is_of(self, goal: &GoalView) -> bool {
-        goal.sentence.as_ref().is_some_and(|it| self.is_on(it))
-    }
 }
 
 impl StepEvaluation {

@@ -1,18 +1,18 @@
 //! A session as plain data: its options and the user's inputs, which together determine a run.
 //!
-//! Crate `lab` re-exports most of these types, so they are stable (`docs/rust-api.md`). None of them
-//! is a stored format; crate `session-format` has those.
+//! None of these types is a stored format; crate `session-format` has those.
 
 mod action;
 pub mod editor;
 mod log;
+pub mod manual;
 mod options;
 mod parse;
 
 pub use action::{
     Action, DiskFault, ProcessAction, SPEED_PPM_MAX, SPEED_PPM_MIN, Speed, StepTarget,
 };
-pub use log::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
+pub use log::{DIRECT_HOST, LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 pub use options::{
     MEMBERS_MAX, MachineOptions, PROFILES, PROFILES_COMPARED, RECOMMENDED_PROFILE, SessionOptions,
 };

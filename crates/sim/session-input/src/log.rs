@@ -6,6 +6,7 @@ use bytes::Bytes;
 use primitives::Micros;
 use serde::{Deserialize, Serialize};
 
+use crate::manual::Command;
 use crate::{Action, SessionOptions};
 
 /// Everything that determines a run up to `end_us`.
@@ -125,34 +126,40 @@ pub enum SessionInput {
     },
     /// The current step's goals were met. No actor can observe it.
     StepPassed,
+    /// Ctrl-Z.
+    Suspend {
+        host: String,
+    },
+    /// A command of manual mode that the terminal does not show, such as a move on the board.
+    Manual(Command),
+    /// Such a command from a menu of the diagram. The terminal shows it.
+    Intervention(Command),
 }
 
-/// The character that a terminal receives for Ctrl-Z.
-const SUSPEND_CHARACTER: &str = "\u{1a}";
+/// The host of a put or get that is sent without a shell, so that the story need not download one.
+/// No machine can have this name.
+pub const DIRECT_HOST: &str = "(direct)";
 
 impl SessionInput {
-    /// Ctrl-Z. This enum cannot grow, so the key is entered as its control character.
+    /// Ctrl-Z.
     pub fn suspend(host: String) -> SessionInput {
-        SessionInput::Exec { host, line: SUSPEND_CHARACTER.into() }
+        SessionInput::Suspend { host }
     }
 
-    /// A line for a terminal. One that would be mistaken for Ctrl-Z gets its optional newline.
-    pub fn line(host: String, line: String) -> SessionInput {
-        SessionInput::Exec {
-            host,
-            line: if line == SUSPEND_CHARACTER { line + "\n" } else { line },
+    /// A line of a set-up. A command of manual mode is played without a shell.
+    pub fn setup(host: String, line: String) -> SessionInput {
+        match Command::parse_line(&line) {
+            Ok(command) => SessionInput::Manual(command),
+            Err(_) => SessionInput::HiddenExec { host, line },
         }
-    }
-
-    /// Whether this is [`SessionInput::suspend`], which is a key and starts no line.
-    pub fn is_suspend(&self) -> bool {
-        matches!(self, SessionInput::Exec { line, .. } if line == SUSPEND_CHARACTER)
     }
 
     /// The equivalent command line, for inputs that have one.
     pub fn command(&self) -> Option<String> {
         match self {
-            _ if self.is_suspend() => None,
+            SessionInput::Manual(command) | SessionInput::Intervention(command) => {
+                Some(command.to_string())
+            }
             SessionInput::Act(action) => Some(action.as_command()),
             SessionInput::Exec { line, .. } | SessionInput::HiddenExec { line, .. } => {
                 Some(line.clone())
@@ -167,12 +174,14 @@ impl SessionInput {
         match self {
             SessionInput::Exec { host, .. }
             | SessionInput::Interrupt { host }
+            | SessionInput::Suspend { host }
             | SessionInput::EndOfInput { host }
             | SessionInput::Edited { host, .. }
             | SessionInput::Editor { host, .. }
             | SessionInput::HiddenExec { host, .. }
             | SessionInput::Upload { host, .. } => Some(host),
-            SessionInput::Opening { .. } => Some("client"),
+            SessionInput::Opening { .. } | SessionInput::Manual(_) => Some("client"),
+            SessionInput::Intervention(_) => Some(DIRECT_HOST),
             SessionInput::Act(_) | SessionInput::StepBegins { .. } | SessionInput::StepPassed => {
                 None
             }

@@ -139,7 +139,7 @@ pub(crate) fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEven
             update.act(Action::Speed { value: Speed::Max });
             let call = update.next_call();
             update.drill_mut().setup_call = call;
-            let input = SessionInput::HiddenExec { host: HOST.into(), line };
+            let input = SessionInput::setup(HOST.into(), line);
             update.send(ToLab::Input { call, input });
         }
         SessionEvent::CommandFinished(call, _) if *call == drill.setup_call && *call != 0 => {

@@ -218,7 +218,7 @@ pub(super) fn enter_player_line(update: &mut LessonUpdate<'_>, line: String, is_
         CTRL_D => update.push(Effect::Input(Input::EndOfFile { host })),
         _ if is_quiet => {
             call = update.next_call();
-            update.send(ToLab::Input { call, input: SessionInput::HiddenExec { host, line } });
+            update.send(ToLab::Input { call, input: SessionInput::setup(host, line) });
         }
         _ => return update.push(Effect::EnterPlayerLine(line)),
     }

@@ -57,8 +57,11 @@ fn find_clean_start(
     for (count, input) in (1..).zip(inputs) {
         let pause_us = input.time_us - std::mem::replace(&mut previous_us, input.time_us);
         is_played = match input.what {
-            SessionInput::HiddenExec { .. } => true,
-            SessionInput::Exec { .. } | SessionInput::Act(_) => false,
+            SessionInput::HiddenExec { .. } | SessionInput::Manual(_) => true,
+            SessionInput::Exec { .. }
+            | SessionInput::Act(_)
+            | SessionInput::Intervention(_)
+            | SessionInput::Suspend { .. } => false,
             _ => is_played,
         };
         if !is_played && input.what != SessionInput::StepPassed && pause_us > PAUSE_US_MAX {
@@ -72,7 +75,9 @@ fn find_clean_start(
                 solution = lesson.steps.get(at).map_or([].iter(), |step| step.solution.iter());
                 continue;
             }
-            SessionInput::HiddenExec { .. } | SessionInput::StepPassed => continue,
+            SessionInput::HiddenExec { .. }
+            | SessionInput::Manual(_)
+            | SessionInput::StepPassed => continue,
             // The player's keys are not marked as hidden.
             SessionInput::Interrupt { .. } if solution.as_slice().contains(&CTRL_C.into()) => {
                 continue;
@@ -351,7 +356,7 @@ impl super::LearningState {
             .rposition(is_mark)
             .filter(|at| inputs[*at].what == SessionInput::StepPassed)?;
         let is_aside = |input: &RecordedInput| match &input.what {
-            SessionInput::HiddenExec { .. } => false,
+            SessionInput::HiddenExec { .. } | SessionInput::Manual(_) => false,
             other => other.command().is_some_and(|it| !is_part_of(&step.solution, &[it])),
         };
         (passed..inputs.len()).find(|at| is_aside(&inputs[*at])).map(|at| (at, inputs[at].time_us))
@@ -370,7 +375,8 @@ fn seek_on_fork(update: &mut LessonUpdate<'_>, moment: Moment) {
 pub(super) fn commands_of_step(inputs: &[RecordedInput]) -> Vec<String> {
     let start = inputs.iter().rposition(|it| matches!(it.what, SessionInput::StepBegins { .. }));
     let inputs = inputs[start.unwrap_or(inputs.len())..].iter().map(|it| &it.what);
-    let visible = inputs.filter(|it| !matches!(it, SessionInput::HiddenExec { .. }));
+    let visible = inputs
+        .filter(|it| !matches!(it, SessionInput::HiddenExec { .. } | SessionInput::Manual(_)));
     visible.filter_map(SessionInput::command).collect()
 }
 

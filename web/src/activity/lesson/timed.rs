@@ -290,7 +290,7 @@ pub(super) fn advance(update: &mut LessonUpdate<'_>) -> bool {
     // The lines go first, so that they are entered while time still stands. Those of earlier steps are
     // shown too, because later commands use the names in their output.
     if is_hidden(&lines) {
-        let input = SessionInput::HiddenExec { host: HOST.into(), line: lines };
+        let input = SessionInput::setup(HOST.into(), lines);
         update.send(ToLab::Input { call: update.next_call(), input });
     } else if !lines.is_empty() {
         update.push(Effect::EnterPlayerLine(lines));

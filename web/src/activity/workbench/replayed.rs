@@ -1,7 +1,7 @@
 //! The part of the reducer that follows the input log: recorded and replayed inputs, and seeks.
 
 use super::{Event, Workbench};
-use frame::session::{DIRECT_HOST, REPLAYED_CALL_MIN, SeekResult, SessionInput};
+use frame::session::{REPLAYED_CALL_MIN, SeekResult, SessionInput};
 use frame::{HostView, session};
 use std::rc::Rc;
 
@@ -78,11 +78,9 @@ impl Workbench {
         let prompt = crate::activity::workbench::consoles::terminal_prompt(terminal);
         let host = terminal.name.as_str();
         match input {
-            key if key.is_suspend() => self.console_for_host(host).show_suspend(),
-            SessionInput::Exec { host: target, line }
-                if target == DIRECT_HOST && line.starts_with("lab ") =>
-            {
-                self.console_for_host(host).echo_action(call, prompt, line)
+            SessionInput::Suspend { .. } => self.console_for_host(host).show_suspend(),
+            SessionInput::Intervention(command) => {
+                self.console_for_host(host).echo_action(call, prompt, command.to_string())
             }
             SessionInput::Exec { line, .. } => {
                 self.console_for_host(host).add_line(call, prompt, line);
@@ -109,6 +107,7 @@ impl Workbench {
             }
             SessionInput::EndOfInput { .. }
             | SessionInput::HiddenExec { .. }
+            | SessionInput::Manual(_)
             | SessionInput::StepBegins { .. }
             | SessionInput::StepPassed => {}
         }

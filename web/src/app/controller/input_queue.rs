@@ -120,7 +120,8 @@ pub(crate) fn has_queued_input(controller: &Controller) -> bool {
 pub(crate) fn queued_commands(controller: &Controller) -> Vec<String> {
     let command = |(input, _): &(Input, Deferred)| {
         Some(match input {
-            Input::Line { line, .. } | Input::Intervention(line) => line.clone(),
+            Input::Line { line, .. } => line.clone(),
+            Input::Intervention(command) => command.to_string(),
             Input::Action(action) => action.as_command(),
             Input::Upload { name, .. } => crate::terminal::console::format_upload_line(name),
             Input::Interrupt { .. } => frame::CTRL_C.into(),

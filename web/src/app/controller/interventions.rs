@@ -12,7 +12,8 @@ use crate::browser::fetch::when_settled;
 use crate::browser::promise::Deferred;
 use crate::session::handle::SessionOwner;
 use crate::session::replay::ReplayEvent;
-use frame::session::{DIRECT_HOST, SessionInput};
+use frame::board::{Command, MemberAction, Move};
+use frame::session::SessionInput;
 use frame::{Action, Micros, ToLab};
 use std::rc::Rc;
 
@@ -24,15 +25,14 @@ const AHEAD_MS: u64 = 300;
 /// The times after which a member's message is half-way, without and with a sync of its disk.
 const REACTIONS_MS: [u64; 2] = [2, 7];
 
-pub(super) fn play(controller: &Rc<Controller>, line: String) -> Deferred {
+pub(super) fn play(controller: &Rc<Controller>, command: Command) -> Deferred {
+    let line = command.to_string();
     record_activity(controller);
     controller.dispatch(Event::Replay(ReplayEvent::UserActed));
     let (call, deferred) = controller.register_call();
     controller.dispatch(TerminalEvent::ActionSent { call, line: line.clone() });
-    notify(controller, LessonEvent::Attempt(line.clone()));
-    controller
-        .connection
-        .send(&ToLab::Input { call, input: SessionInput::Exec { host: DIRECT_HOST.into(), line } });
+    notify(controller, LessonEvent::Attempt(line));
+    controller.connection.send(&ToLab::Input { call, input: SessionInput::Intervention(command) });
     deferred
 }
 
@@ -49,7 +49,8 @@ pub(super) fn time_out(controller: &Rc<Controller>, names: &str) {
         && !state.is_manual()
         && !controller.state().should_queue_input();
 
-    let input = Input::Intervention(format!("lab timeout {names}"));
+    let timeout = Move::Member { action: MemberAction::Timeout, member: names.into() };
+    let input = Input::Intervention(Command::Move(timeout));
     let act = move |controller: &Rc<Controller>| {
         let played = submit_input(controller, input.clone());
         if waits && !was_paused {

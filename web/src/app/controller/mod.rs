@@ -56,8 +56,7 @@ use idle::{enter_idle_if_due, record_activity};
 use input_queue::{InputQueue, poll_setup, submit_input};
 use lesson::fetch_lesson_index;
 use new_cluster::{
-    avoid_first_split_vote, prepare_startup_script, reload_with_profile, show_scene_highlights,
-    start_named_scene,
+    prepare_startup_script, reload_with_profile, show_scene_highlights, start_named_scene,
 };
 use replay::advance_replay;
 use requests::upload_now;
@@ -331,7 +330,7 @@ impl Controller {
     pub(crate) fn perform_input(self: &Rc<Self>, input: Input) -> Deferred {
         match input {
             Input::Line { host, line } => return self.exec_now(&host, line),
-            Input::Intervention(line) => return interventions::play(self, line),
+            Input::Intervention(command) => return interventions::play(self, command),
             Input::Action(action) => return self.perform_action(action),
             Input::Seek { branch, time_us } => return seek_time(self, branch, time_us),
             Input::Upload { host, name, content } => return upload_now(self, host, name, content),
@@ -397,7 +396,6 @@ impl Controller {
         if self.follow_script(&action.as_command()) {
             return;
         }
-        avoid_first_split_vote(self, &action);
         let machine = match &action {
             Action::Member { kind: ProcessAction::Start, member } => {
                 let members = &self.state().session.frame.members;

@@ -21,11 +21,9 @@ use crate::browser::language::fill;
 use crate::session::params;
 use crate::session::params::Params;
 use draw::texts;
-use frame::session::{RecordedInput, SessionInput};
-use frame::{Action, HighlightTarget, OpeningScript, ProcessAction, Scene};
+use frame::{HighlightTarget, OpeningScript, Scene};
 use std::rc::Rc;
 
-const PLAIN_ELECTION_SEED: u64 = 4;
 const PAPER_SCRIPT: &str = "lab rule off pre-vote; lab rule off check-quorum";
 
 /// Loads the scene named in the URL and starts its session, or the default session if that
@@ -89,21 +87,6 @@ pub(crate) fn show_scene_highlights(controller: &Rc<Controller>) {
         if let HighlightTarget::Member(name) = spot {
             controller.dispatch(Event::Select(Some(name.clone())));
         }
-    }
-}
-
-/// With the default seed, the first failover happens to be a split vote, which is rare and would
-/// mislead a visitor. Links depend on that seed, so a visit without one draws other timeouts.
-pub(crate) fn avoid_first_split_vote(controller: &Rc<Controller>, action: &Action) {
-    let is_first_fault = {
-        let state = controller.state();
-        let is_fault = |input: &RecordedInput| matches!(input.what, SessionInput::Act(_));
-        state.session.params.is_front_page
-            && !state.session.branches.log().inputs.iter().any(is_fault)
-    };
-    let is_kill = matches!(action, Action::Member { kind: ProcessAction::Kill, .. });
-    if is_first_fault && is_kill && current_activity(controller) == Activity::default() {
-        controller.act_without_echo(Action::Reseed { seed: PLAIN_ELECTION_SEED });
     }
 }
 

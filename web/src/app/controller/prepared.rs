@@ -45,8 +45,7 @@ impl PreparedSession {
                 let action = Action::Speed { value: Speed::Max };
                 self.send(&ToLab::Act { call: next_call(), action });
                 self.setup_call = next_call();
-                let input =
-                    SessionInput::HiddenExec { host: HOST.into(), line: self.setup.clone() };
+                let input = SessionInput::setup(HOST.into(), self.setup.clone());
                 self.send(&ToLab::Input { call: self.setup_call, input });
             }
             FromLab::Done { call, .. } if *call == self.setup_call => {

@@ -82,7 +82,7 @@ impl SessionOwner for Controller {
     fn handle_request(self: Rc<Self>, request: Request) {
         match request {
             Request::Act(action) => self.submit_button_action(action),
-            Request::Intervene(line) => drop(submit_input(&self, Input::Intervention(line))),
+            Request::Intervene(command) => drop(submit_input(&self, Input::Intervention(command))),
             Request::TimeOut(names) => {
                 crate::app::controller::interventions::time_out(&self, &names)
             }

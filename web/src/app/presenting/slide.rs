@@ -165,8 +165,12 @@ fn build_replay(controller: &Rc<Controller>) {
         inputs.iter().rfind(|it| is_wanted(&it.what)).map_or(0, |it| it.time_us)
     };
     let step_us = time_of_last(|it| matches!(it, SessionInput::StepBegins { .. }));
-    let input_us =
-        time_of_last(|it| matches!(it, SessionInput::Exec { .. } | SessionInput::Act(_)));
+    let input_us = time_of_last(|it| {
+        matches!(
+            it,
+            SessionInput::Exec { .. } | SessionInput::Act(_) | SessionInput::Intervention(_)
+        )
+    });
     let place = (Controller::session(controller).epoch(), learning.active_run().step_index);
 
     controller.ask(AllFacts, move |controller, facts| {

@@ -145,7 +145,13 @@ fn write_tab_session(key: &str, text: &str) -> bool {
 
 /// Whether the input came from the user, and not from a scene, a lesson or a drill.
 fn is_user_input(input: &SessionInput) -> bool {
-    matches!(input, SessionInput::Exec { .. } | SessionInput::Act(_) | SessionInput::Upload { .. })
+    matches!(
+        input,
+        SessionInput::Exec { .. }
+            | SessionInput::Act(_)
+            | SessionInput::Intervention(_)
+            | SessionInput::Upload { .. }
+    )
 }
 
 /// Ends a session that opens at its end at most `tail_us` after its last command, so that a tab that

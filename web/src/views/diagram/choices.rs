@@ -6,7 +6,7 @@ use crate::session::HOST;
 use crate::session::handle::Request;
 use crate::session::state::SessionState;
 use draw::{Entity, texts};
-use frame::board::message_name;
+use frame::board::{Command, MessageAction, MessageRef, Move};
 use frame::{Action, Flight, Frame, MemberView, MessageKind, ProcessAction, Role, Status};
 
 #[derive(Clone)]
@@ -125,15 +125,13 @@ fn message_choices(flight: &Flight, frame: &Frame) -> Vec<Choice> {
             && !it.lost
             && it.arrives_us > frame.time_us
     };
-    let ordinal = match frame.flights.iter().filter(is_ahead).count() {
-        0 => String::new(),
-        ahead => format!(" {}", ahead + 1),
-    };
+    let ordinal = frame.flights.iter().filter(is_ahead).count() as u32 + 1;
     let run = Request::Deliver { arrives_us: flight.arrives_us };
     let mut choices = vec![choice("arrive", texts("Run until it arrives"), run)];
     if !matches!(kind, MessageKind::Call | MessageKind::Reply | MessageKind::Other) {
-        let line = format!("lab drop {from} {to} {}{ordinal}", message_name(*kind));
-        choices.push(choice("drop", texts("Drop this message"), Request::Intervene(line)));
+        let message = MessageRef { from: from.clone(), to: to.clone(), kind: *kind, ordinal };
+        let drop = Command::Move(Move::Message { action: MessageAction::Drop, message });
+        choices.push(choice("drop", texts("Drop this message"), Request::Intervene(drop)));
     }
     choices
 }
@@ -152,7 +150,8 @@ fn link_choices(from: &str, to: &str, frame: &Frame) -> Vec<Choice> {
         (Some(600), "600ms", texts("Slow down to 600 ms")),
         (None, "off", texts("Normal speed")),
     ] {
-        let request = Request::Intervene(format!("lab latency {from} {to} {word}"));
+        let ends = [from, to].map(|name| vec![name.to_string()]);
+        let request = Request::Intervene(Command::Latency { ends, latency_ms });
         choices.extend((link.latency_ms != latency_ms).then(|| choice(word, label, request)));
     }
     choices

@@ -12,8 +12,6 @@ use std::rc::Rc;
 pub(crate) struct KeyHistory {
     /// `None` if no member is running.
     report: Option<Rc<Report>>,
-    /// The client of each lease, which `etcd-lab up` appends to the report.
-    holders: Vec<String>,
 }
 
 impl Query for mvcc_report::Query {
@@ -24,10 +22,7 @@ impl Query for mvcc_report::Query {
     }
 
     fn decode(reply: FromLab) -> Option<KeyHistory> {
-        let answer = Encoded::decode(reply)?;
-        let without_holders = |_| frame::decode(&answer).map(|report| (report, Vec::new()));
-        let (report, holders): (Option<Report>, _) =
-            frame::decode(&answer).or_else(without_holders).ok()?;
-        Some(KeyHistory { report: report.map(Rc::new), holders })
+        let report: Option<Report> = frame::decode(&Encoded::decode(reply)?).ok()?;
+        Some(KeyHistory { report: report.map(Rc::new) })
     }
 }

@@ -19,7 +19,7 @@ use crate::data_dir::{DataDir, WalMetadata};
 use crate::initial_cluster::InitialCluster;
 use crate::io::{DiskOp, Trace};
 use crate::limits::NUMBER_MAX;
-use crate::{EtcdBug, MemberBug, MemberConfig, MemberInfo};
+use crate::{MemberBug, MemberConfig, MemberInfo};
 
 /// A member's identity and log, as recovered or created at startup.
 pub(crate) struct RecoveredLog {
@@ -64,7 +64,6 @@ impl RecoveredLog {
     pub(crate) fn reconcile(
         &mut self,
         config: &MemberConfig,
-        bug: Option<EtcdBug>,
         backend_index: u64,
     ) -> Result<(), String> {
         let last = self.log.last_entry_index();
@@ -75,7 +74,7 @@ impl RecoveredLog {
             ));
         }
         if config.force_new_cluster {
-            self.force_new_cluster(bug, backend_index)?;
+            self.force_new_cluster(config.planted, backend_index)?;
         }
         Ok(())
     }
@@ -84,11 +83,11 @@ impl RecoveredLog {
     /// write that only the other members know to be committed.
     fn force_new_cluster(
         &mut self,
-        bug: Option<EtcdBug>,
+        bug: Option<MemberBug>,
         backend_index: u64,
     ) -> Result<(), String> {
         // A new commit index alone is not synced, so after a power cut the database can be ahead of it.
-        if bug != Some(EtcdBug::ForceNewClusterAtWalCommit) {
+        if bug != Some(MemberBug::ForceNewClusterAtWalCommit) {
             self.hard_state.commit = self.hard_state.commit.max(backend_index);
         }
 

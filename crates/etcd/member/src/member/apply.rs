@@ -17,7 +17,7 @@ use crate::io::{AppliedEntry, Trace};
 use crate::services::{ApplyResult, is_over_quota};
 use crate::state::{self, member_id_from_path};
 use crate::version::{ClusterVersion, Version};
-use crate::{EtcdBug, LogMessage, MemberBug, Micros, limits};
+use crate::{LogMessage, MemberBug, Micros, limits};
 
 /// The record of an entry that the checkers cannot replay.
 const NOT_CHECKED: AppliedEntry = AppliedEntry { data: Bytes::new(), refused: false };
@@ -244,7 +244,7 @@ impl MemberProcess {
     ) -> Result<AppliedEntry, String> {
         // The quota is local to this member. It may change the response, but never the state.
         let is_full = is_over_quota(&self.config, &self.state, request);
-        if self.bug == Some(EtcdBug::CompactionDropsTombstones) {
+        if self.config.has_planted(MemberBug::CompactionDropsTombstones) {
             self.state.drop_tombstones_at_compactions();
         }
         let outcome = self.state.apply(request, now, self.config.unix_ns(now));

@@ -24,7 +24,7 @@ impl MemberProcess {
         let Some(input) = input else { return };
 
         match input {
-            Input::Start { .. } => {}
+            Input::Start { .. } | Input::Control(_) => {}
             Input::Tick => self.tick(now),
             Input::Peer { from, bytes } => self.receive_from_peer(now, from, &bytes),
             Input::PeerLost { peer } => {

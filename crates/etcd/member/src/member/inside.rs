@@ -11,7 +11,6 @@ use crate::{DiskFile, Micros, Profile, consensus, state};
 
 impl Member {
     /// `None` while the member is not running. This is not an input, and not part of the stable API.
-    #[doc(hidden)]
     #[cold]
     pub fn read_memory(&self, query: &Query, now: Micros) -> Option<Memory> {
         let running = self.running.as_ref()?;
@@ -50,8 +49,7 @@ impl Member {
     }
 }
 
-/// Reads the log and the database of a data directory. Not part of the stable API.
-#[doc(hidden)]
+/// Reads the log and the database of a data directory.
 #[cold]
 pub fn read_disk(files: &[DiskFile]) -> Disk {
     let dir = DataDir::new(files);

@@ -35,14 +35,14 @@ use raft_rules::Decision;
 use crate::consensus::Consensus;
 use crate::counters::Counters;
 use crate::data_dir::WalMetadata;
-use crate::effect::{Effect, FatalError};
+use crate::effect::Effect;
 use crate::io::{Input, Output, Trace};
 use crate::outbox::Outbox;
 use crate::peers::Peers;
 use crate::services::{Clients, Requests, ServiceContext, Services};
 use crate::state::{self, State};
 use crate::version::ClusterVersion;
-use crate::{DiskFile, EtcdBug, MemberConfig, MemberStatus, Micros};
+use crate::{DiskFile, MemberBug, MemberConfig, MemberStatus, Micros};
 use backlog::Backlog;
 
 /// One etcd member. Made empty; it begins with [`Input::Start`].
@@ -50,9 +50,7 @@ use backlog::Backlog;
 pub struct Member {
     running: Option<Box<MemberProcess>>,
     last_status: MemberStatus,
-    fatal_error: Option<FatalError>,
     token_provider: Option<Arc<dyn TokenProvider>>,
-    bug: Option<EtcdBug>,
     /// The decisions of the last turn; `None` unless the owner wants them.
     decisions: Option<Vec<Decision>>,
 }
@@ -60,17 +58,6 @@ pub struct Member {
 impl Member {
     pub fn new() -> Self {
         Member::default()
-    }
-
-    /// A member with an injected bug: it retries a ReadIndex request with the same context, as etcd
-    /// did before 3.4.42, 3.5.28 and 3.6.9.
-    pub fn retrying_reads_with_same_context() -> Self {
-        Member::with_bug(EtcdBug::ReadRetrySameContext)
-    }
-
-    /// A member with an injected bug.
-    pub fn with_bug(bug: EtcdBug) -> Self {
-        Member { bug: Some(bug), ..Member::default() }
     }
 
     /// Replaces simple tokens from the next start on.
@@ -89,10 +76,8 @@ impl Member {
         for input in inputs {
             match (input, &mut self.running) {
                 (Input::Start { config, disk }, _) => self.start(now, *config, &disk, &mut effects),
-                (input, Some(running)) => match crate::compat::as_control(&input) {
-                    Some(control) => running.handle_control(now, control),
-                    None => running.handle_input(running.clock(now), input),
-                },
+                (Input::Control(control), Some(running)) => running.handle_control(now, control),
+                (input, Some(running)) => running.handle_input(running.clock(now), input),
                 (_, None) => {}
             }
         }
@@ -107,8 +92,6 @@ impl Member {
         // An exit drops all memory. Only the files, which the owner keeps, reach the next start.
         if let Some(exit) = exit {
             self.last_status = running.status();
-            self.fatal_error =
-                running.out.take_fatal().filter(|_| matches!(exit, Output::Fatal { .. }));
             effects.push(Effect::Output(exit));
             self.running = None;
         }
@@ -122,38 +105,28 @@ impl Member {
         disk: &[DiskFile],
         effects: &mut Vec<Effect>,
     ) {
-        match MemberProcess::start(config, self.bug, disk, now) {
+        match MemberProcess::start(config, disk, now) {
             Ok((mut running, outputs)) => {
                 running.clients.token_provider = self.token_provider.clone();
-                if self.bug == Some(EtcdBug::ReadRetrySameContext) {
+                if running.config.has_planted(MemberBug::ReadRetrySameContext) {
                     running.requests.retry_reads_with_same_context(true);
                 }
                 self.running = Some(Box::new(running));
-                self.fatal_error = None;
                 effects.extend(outputs.into_iter().map(Effect::Output));
             }
-            Err(error) => {
-                effects.push(Effect::Output(Output::Fatal { reason: error.to_string() }));
-                self.fatal_error = Some(error);
-            }
+            Err(error) => effects.push(Effect::Output(Output::Fatal(error))),
         }
     }
 
-    /// Like [`Member::turn`], with the decisions of the turn. Not part of the stable API.
-    #[doc(hidden)]
-    pub fn observed_turn(
+    /// Like [`Member::step`], with the decisions of the turn.
+    pub fn observed_step(
         &mut self,
         now: Micros,
         inputs: Vec<Input>,
-    ) -> (Vec<Output>, Vec<Decision>) {
+    ) -> (Vec<Effect>, Vec<Decision>) {
         self.decisions = Some(Vec::new());
-        let outputs = self.turn(now, inputs);
-        (outputs, self.decisions.take().unwrap_or_default())
-    }
-
-    /// The cause of the latest [`Output::Fatal`], until the member starts again.
-    pub fn fatal_error(&self) -> Option<&FatalError> {
-        self.fatal_error.as_ref()
+        let effects = self.step(now, inputs);
+        (effects, self.decisions.take().unwrap_or_default())
     }
 
     /// The current status; after the process has exited, the last one.
@@ -182,7 +155,6 @@ impl Member {
 /// The memory of a running member, all of which a crash loses.
 struct MemberProcess {
     config: MemberConfig,
-    bug: Option<EtcdBug>,
     owner: WalMetadata,
     consensus: Consensus,
     state: State,
@@ -256,7 +228,6 @@ impl MemberProcess {
             raft: self.consensus.raft_view(),
             peers: &self.peers,
             counters: &mut self.counters,
-            bug: self.bug,
             leader_elected_us: self.leader_elected_us,
             requests: &mut self.requests,
             clients: &mut self.clients,

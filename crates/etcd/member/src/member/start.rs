@@ -18,7 +18,7 @@ use crate::peers::Peers;
 use crate::services::{Clients, Requests, Services};
 use crate::state::State;
 use crate::version::ClusterVersion;
-use crate::{DiskFile, EtcdBug, MemberConfig, Micros};
+use crate::{DiskFile, MemberConfig, Micros};
 
 /// The contents of a data directory.
 struct Recovered {
@@ -33,19 +33,18 @@ impl MemberProcess {
     #[cold]
     pub(super) fn start(
         config: MemberConfig,
-        bug: Option<EtcdBug>,
         disk: &[DiskFile],
         now: Micros,
     ) -> Result<(MemberProcess, Vec<Output>), FatalError> {
         let dir = DataDir::new(disk);
         let Recovered { log, state, disk_ops } =
-            recover(&config, bug, &dir).map_err(|message| FatalKind::Recovery.error(message))?;
+            recover(&config, &dir).map_err(|message| FatalKind::Recovery.error(message))?;
         let mut outputs = vec![Output::Trace(log.startup_trace())];
         if !disk_ops.is_empty() {
             outputs.push(Output::Disk { op: 0, ops: disk_ops });
         }
 
-        let mut running = MemberProcess::new(config, bug, log, state, dir.has_log(), now)?;
+        let mut running = MemberProcess::new(config, log, state, dir.has_log(), now)?;
         running.check_version().map_err(|message| FatalKind::IncompatibleVersion.error(message))?;
         running.log_start(dir.has_log());
         if running.state.applied_index() > 0 {
@@ -66,14 +65,13 @@ impl MemberProcess {
     #[cold]
     fn new(
         config: MemberConfig,
-        bug: Option<EtcdBug>,
         log: RecoveredLog,
         mut state: State,
         is_restart: bool,
         now: Micros,
     ) -> Result<MemberProcess, FatalError> {
         let config_error = |message| FatalKind::InvalidConfig.error(message);
-        let services = Services::new(&config, bug, now).map_err(config_error)?;
+        let services = Services::new(&config, now).map_err(config_error)?;
 
         let owner = log.owner;
         let replayed_to = log.commit_index();
@@ -106,7 +104,6 @@ impl MemberProcess {
             out: Outbox::new(config.options.logs),
             replayed_to,
             recovery,
-            bug,
             backlog: Backlog::for_start(&config, now),
             cluster_version: ClusterVersion::default(),
             leader_elected_us: 0,
@@ -129,11 +126,7 @@ impl MemberProcess {
 /// # Errors
 /// The text of etcd's fatal log line.
 #[cold]
-fn recover(
-    config: &MemberConfig,
-    bug: Option<EtcdBug>,
-    dir: &DataDir<'_>,
-) -> Result<Recovered, String> {
+fn recover(config: &MemberConfig, dir: &DataDir<'_>) -> Result<Recovered, String> {
     // The log comes first, because it names the snapshot that the database must have reached.
     let mut log = RecoveredLog::read(config, dir)?;
     if config.profile >= Profile::V3_7 && log.recorded_snapshot > log.snapshot_index() {
@@ -142,7 +135,7 @@ fn recover(
     let (state, db_op) = State::recover(config, dir, log.snapshot_index(), log.snapshot_data())?;
 
     if dir.has_log() {
-        log.reconcile(config, bug, state.backend_index())?;
+        log.reconcile(config, state.backend_index())?;
     } else if config.profile >= Profile::V3_7 && config.join.is_none() && state.backend_index() > 0
     {
         // etcd skips the entries that add the first members, and then usually never becomes ready.

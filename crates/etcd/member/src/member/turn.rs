@@ -33,7 +33,7 @@ impl MemberProcess {
 
         self.write_backend_when_due();
         if let Some(error) = self.out.fatal_error() {
-            return Some(Output::Fatal { reason: error.to_string() });
+            return Some(Output::Fatal(error.clone()));
         }
         if std::mem::take(&mut self.out.is_commit_forced) {
             self.commit_batch();

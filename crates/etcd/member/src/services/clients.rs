@@ -14,7 +14,7 @@ pub(crate) struct Clients {
     /// If set, it issues and verifies all tokens instead.
     pub(crate) token_provider: Option<Arc<dyn TokenProvider>>,
     pub(super) streams: Streams,
-    /// Only for [`crate::EtcdBug::RevokedIdStaysExpired`].
+    /// Only for [`crate::MemberBug::RevokedIdStaysExpired`].
     pub(super) revoked_leases: Vec<i64>,
 }
 

@@ -26,7 +26,7 @@ use crate::counters::Counters;
 use crate::outbox::ServiceOutbox;
 use crate::peers::Peers;
 use crate::state::LocalState;
-use crate::{CallId, EtcdBug, MemberConfig, Micros, limits};
+use crate::{CallId, MemberConfig, Micros, limits};
 
 pub(crate) struct ServiceContext<'a> {
     pub(crate) now: Micros,
@@ -38,7 +38,6 @@ pub(crate) struct ServiceContext<'a> {
     pub(crate) raft: RaftView<'a>,
     pub(crate) peers: &'a Peers,
     pub(crate) counters: &'a mut Counters,
-    pub(crate) bug: Option<EtcdBug>,
     /// When this member last became the leader.
     pub(crate) leader_elected_us: Micros,
     pub(crate) requests: &'a mut Requests,

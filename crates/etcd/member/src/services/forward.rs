@@ -22,7 +22,7 @@ use super::proposals::Recipient;
 use super::reads::ReadOperation;
 use crate::body::{Body, HeaderKind};
 use crate::peer_message::PeerMessage;
-use crate::{CallId, EtcdBug, Micros, limits};
+use crate::{CallId, MemberBug, Micros, limits};
 
 /// The methods that only the leader serves.
 pub(super) const METHODS: [&str; 3] = [
@@ -201,11 +201,11 @@ impl ForwardedRequest {
             let missed_ticks = ctx.raft.missed_ticks(ctx.now);
             let is_in_doubt = missed_ticks >= confirmed_missed_ticks + limits::MISSED_TICKS_MAX
                 && self.method != method::cluster::MEMBER_PROMOTE
-                && ctx.bug != Some(EtcdBug::StalledLeaderRenews);
+                && !ctx.flags.has_planted(MemberBug::StalledLeaderRenews);
             self.stage = if is_in_doubt {
                 ctx.queue_linearizable_read(Recipient::Forwarder(id), ReadOperation::Leadership);
                 Stage::Confirming { missed_ticks }
-            } else if ctx.bug == Some(EtcdBug::LeaseBeforeApply) {
+            } else if ctx.flags.has_planted(MemberBug::LeaseBeforeApply) {
                 Stage::Applying { index: 0 }
             } else {
                 Stage::Applying { index: ctx.raft.commit_index() }

@@ -17,7 +17,7 @@ use super::context::ServiceContext;
 use super::proposals::{Recipient, Waiter};
 use super::{Caller, Disposition, ServiceResult, decode, unknown_method_error};
 use crate::body::{Body, HeaderKind};
-use crate::{CallId, EtcdBug, MemberBug};
+use crate::{CallId, MemberBug};
 
 pub(super) fn handle_call(
     ctx: &mut ServiceContext<'_>,
@@ -33,7 +33,7 @@ pub(super) fn handle_call(
         method::lease::LEASE_REVOKE => {
             ctx.require_authenticated(caller.metadata)?;
             let revoke: LeaseRevokeRequest = decode(body)?;
-            if ctx.bug == Some(EtcdBug::RevokedIdStaysExpired) {
+            if ctx.flags.has_planted(MemberBug::RevokedIdStaysExpired) {
                 ctx.clients.revoked_leases.push(revoke.id);
             }
             let request = InternalRaftRequest {
@@ -175,7 +175,7 @@ pub(super) fn expire_and_checkpoint(ctx: &mut ServiceContext<'_>) {
         now += ctx.flags.epoch_us % 86_400_000_000;
     }
     let mut expired = ctx.state.expired_leases(now);
-    if ctx.bug == Some(EtcdBug::RevokedIdStaysExpired) {
+    if ctx.flags.has_planted(MemberBug::RevokedIdStaysExpired) {
         let living = ctx.state.lessor().lease_ids().into_iter();
         expired.extend(living.filter(|id| ctx.clients.revoked_leases.contains(id)));
     }

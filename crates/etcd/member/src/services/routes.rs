@@ -33,7 +33,7 @@ use crate::conf_change::Change;
 use crate::log::Duration;
 use crate::peer_message::PeerMessage;
 use crate::state::{self, Outcome};
-use crate::{CallId, EtcdBug, LogMessage, MemberConfig, Micros, limits};
+use crate::{CallId, LogMessage, MemberBug, MemberConfig, Micros, limits};
 
 /// All services of a running member, with their state.
 pub(crate) struct Services {
@@ -72,15 +72,11 @@ impl Services {
 
     /// # Errors
     /// The TLS certificates or key are invalid.
-    pub(crate) fn new(
-        flags: &MemberConfig,
-        bug: Option<crate::EtcdBug>,
-        now: Micros,
-    ) -> Result<Services, String> {
+    pub(crate) fn new(flags: &MemberConfig, now: Micros) -> Result<Services, String> {
         Ok(Services {
             tls: Listeners::new(flags, now)?,
             corruption: CorruptionChecker::default(),
-            watch: WatchService::new(flags, bug),
+            watch: WatchService::new(flags),
             recipes: Recipes::default(),
             http: HttpService::new(now),
             parked: Parked::default(),
@@ -344,7 +340,7 @@ impl Services {
                 self.handle_service_result(ctx, to, Ok(lease::forward_keep_alive(id)));
             }
         }
-        if ctx.raft.is_leader() && ctx.bug == Some(EtcdBug::LessorPromotedEarly) {
+        if ctx.raft.is_leader() && ctx.flags.has_planted(MemberBug::LessorPromotedEarly) {
             self.promote_lessor(ctx);
         }
     }

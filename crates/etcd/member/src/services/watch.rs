@@ -15,19 +15,19 @@ use super::context::ServiceContext;
 use super::decode_error;
 use crate::body::{Body, HeaderKind};
 use crate::state::State;
-use crate::{CallId, EtcdBug, MemberBug, MemberConfig};
+use crate::{CallId, MemberBug, MemberConfig};
 
 pub(super) struct WatchService {
     pub(super) hub: WatchHub,
 }
 
 impl WatchService {
-    pub(super) fn new(flags: &MemberConfig, bug: Option<EtcdBug>) -> WatchService {
+    pub(super) fn new(flags: &MemberConfig) -> WatchService {
         let hub = WatchHub::new(WatchOptions {
             progress_interval_us: flags.watch_progress_interval_us,
             max_request_bytes: u64::from(flags.max_request_bytes),
             progress_when_synced: flags.profile >= Profile::V3_6
-                && bug != Some(EtcdBug::ProgressBeforeEvents),
+                && !flags.has_planted(MemberBug::ProgressBeforeEvents),
             refuse_negative_start: flags.profile >= Profile::V3_6,
             ..WatchOptions::default()
         });

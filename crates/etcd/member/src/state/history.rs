@@ -202,6 +202,7 @@ fn add_leases(lessor: &Lessor, now: Micros, report: &mut Report) {
         report.lease_count += 1;
         if report.leases.len() < LIST_MAX {
             report.leases.push(Lease {
+                holder: None,
                 id,
                 ttl_s: lease.granted_ttl_s,
                 left_s: remaining_ttl_s(lessor, id, now),

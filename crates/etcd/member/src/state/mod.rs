@@ -251,7 +251,7 @@ impl State {
         self.commits.clear_resume_point();
     }
 
-    /// See [`crate::EtcdBug::CompactionDropsTombstones`].
+    /// See [`crate::MemberBug::CompactionDropsTombstones`].
     pub(crate) fn drop_tombstones_at_compactions(&mut self) {
         self.store
             .set_rules(ReleaseRules { tombstone_at_compaction_stays: false, ..self.store.rules() });

@@ -180,7 +180,7 @@ fn restart_with_edits(
     lab.start(0);
     lab.run_for(S);
     let ended = lab.members[0].exit.clone().map(|ended| match ended {
-        Output::Fatal { reason } => reason,
+        Output::Fatal(error) => error.message,
         other => panic!("{other:?}"),
     });
     (lab, ended)

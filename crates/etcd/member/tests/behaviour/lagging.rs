@@ -1,6 +1,6 @@
 //! Requests at a member whose state lags behind what a client has already been told.
 
-use member::{EtcdBug, Input, Member, Output, Profile};
+use member::{Input, MemberBug, Output, Profile};
 use primitives::MessageKind;
 use proto::etcdserverpb::{
     AuthenticateRequest, AuthenticateResponse, CompactionRequest, CompactionResponse,
@@ -19,12 +19,11 @@ use crate::support::{S, TestCluster};
 const MS: u64 = 1_000;
 const WAL: &str = "member/wal/0000000000000000-0000000000000000.wal";
 
-fn cluster_with_bug(bug: Option<EtcdBug>) -> TestCluster {
-    let mut lab = TestCluster::unstarted(3, |config| config.profile = Profile::V3_7);
-    for at in 0..3 {
-        lab.members[at].member = bug.map_or_else(Member::new, Member::with_bug);
-        lab.start(at);
-    }
+fn cluster_with_bug(bug: Option<MemberBug>) -> TestCluster {
+    let mut lab = TestCluster::unstarted(3, |config| {
+        (config.profile, config.planted) = (Profile::V3_7, bug);
+    });
+    (0..3).for_each(|at| lab.start(at));
     lab.settle();
     lab
 }
@@ -40,7 +39,7 @@ fn try_renew(lab: &mut TestCluster, at: usize, lease: i64) -> Result<i64, Status
 
 #[test]
 fn issue_13675_a_leader_with_a_slower_disk_knows_a_lease_that_a_follower_has_granted() {
-    for (bug, ttl) in [(None, 60), (Some(EtcdBug::LeaseBeforeApply), 0)] {
+    for (bug, ttl) in [(None, 60), (Some(MemberBug::LeaseBeforeApply), 0)] {
         let mut lab = cluster_with_bug(bug);
         let leader = lab.leader();
         let follower = lab.follower();
@@ -65,7 +64,7 @@ fn pr_20813_no_renewal_succeeds_after_a_revocation() {
 
 #[test]
 fn pr_17705_a_new_leader_knows_the_last_lease_of_its_predecessor() {
-    for (bug, ttl) in [(None, 60), (Some(EtcdBug::LessorPromotedEarly), 0)] {
+    for (bug, ttl) in [(None, 60), (Some(MemberBug::LessorPromotedEarly), 0)] {
         let mut lab = cluster_with_bug(bug);
         let leader = lab.leader();
         let follower = lab.follower();
@@ -85,7 +84,7 @@ fn pr_17705_a_new_leader_knows_the_last_lease_of_its_predecessor() {
 #[test]
 fn issue_15247_a_stalled_leader_renews_no_lease_that_its_successor_has_revoked() {
     let refused = Err("not a primary lessor".to_string());
-    for (bug, expected) in [(None, refused), (Some(EtcdBug::StalledLeaderRenews), Ok(600))] {
+    for (bug, expected) in [(None, refused), (Some(MemberBug::StalledLeaderRenews), Ok(600))] {
         let mut lab = cluster_with_bug(bug);
         let old = lab.leader();
         let follower = lab.follower();
@@ -132,7 +131,7 @@ fn only_the_new_leader_blames_a_timeout_on_its_predecessor() {
 
 #[test]
 fn a_forced_new_cluster_keeps_the_entries_that_are_in_the_database() {
-    for (bug, is_equal) in [(None, true), (Some(EtcdBug::ForceNewClusterAtWalCommit), false)] {
+    for (bug, is_equal) in [(None, true), (Some(MemberBug::ForceNewClusterAtWalCommit), false)] {
         let mut lab = cluster_with_bug(bug);
         let survivor = lab.leader();
         lab.put(survivor, "a", "1");
@@ -197,7 +196,7 @@ fn a_log_that_ends_before_the_database_is_refused() {
     lab.start(0);
     lab.run_for(S);
     let reason = format!("consistent index {} exceeds the last WAL entry index {last}", last + 1);
-    assert_eq!(lab.members[0].exit, Some(Output::Fatal { reason }));
+    assert!(matches!(&lab.members[0].exit, Some(Output::Fatal(it)) if it.message == reason));
 }
 
 #[test]

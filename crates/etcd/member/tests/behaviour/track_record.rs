@@ -1,7 +1,7 @@
 //! The schedules of etcd's past correctness bugs: the table in its `tests/robustness/README.md`, and
 //! issue 15247. Each test is named after its issue. `docs/differences.md` lists the results.
 
-use member::{Input, Member, MemberConfig, Profile, TICK_US};
+use member::{Input, MemberBug, MemberConfig, Profile, TICK_US};
 use primitives::MessageKind;
 use proto::etcdserverpb::watch_request::RequestUnion;
 use proto::etcdserverpb::{
@@ -304,12 +304,11 @@ fn issue_20271_defragmenting_during_a_snapshot_leaves_a_sound_database() {
 
 /// Makes a retried ReadIndex meet a late heartbeat response at a deposed leader, and returns the value
 /// that this leader reads after its successor has written `new`. Every link keeps its order.
-fn read_at_deposed_leader(new_member: fn() -> Member) -> Option<String> {
-    let mut lab = TestCluster::unstarted(3, |config| config.profile = Profile::V3_7);
-    for at in 0..3 {
-        lab.members[at].member = new_member();
-        lab.start(at);
-    }
+fn read_at_deposed_leader(bug: Option<MemberBug>) -> Option<String> {
+    let mut lab = TestCluster::unstarted(3, |config| {
+        (config.profile, config.planted) = (Profile::V3_7, bug);
+    });
+    (0..3).for_each(|at| lab.start(at));
     lab.settle();
     let old = lab.leader();
     let [reader, other] = [1, 2].map(|step| (old + step) % 3);
@@ -339,7 +338,7 @@ fn read_at_deposed_leader(new_member: fn() -> Member) -> Option<String> {
 
 #[test]
 fn issue_20418_a_paused_leader_serves_no_stale_read() {
-    let with_bug = read_at_deposed_leader(Member::retrying_reads_with_same_context);
+    let with_bug = read_at_deposed_leader(Some(MemberBug::ReadRetrySameContext));
     assert_eq!(with_bug.as_deref(), Some("old"));
-    assert_eq!(read_at_deposed_leader(Member::new), None);
+    assert_eq!(read_at_deposed_leader(None), None);
 }

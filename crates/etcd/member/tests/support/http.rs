@@ -30,7 +30,7 @@ pub(crate) fn parse_curl_args(words: &str) -> Request {
             "-d" => data.push(words.next().expect("data")),
             "-u" => {
                 let credentials =
-                    proto::base64::encode_padded(words.next().expect("a user").as_bytes());
+                    golang::base64::encode_padded(words.next().expect("a user").as_bytes());
                 request.headers.push(Header::new("Authorization", format!("Basic {credentials}")));
             }
             "-H" => {

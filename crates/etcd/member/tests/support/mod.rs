@@ -266,7 +266,12 @@ impl TestCluster {
                 _ => {}
             }
         }
-        for output in self.members[at].member.turn(self.now, inputs) {
+        for output in self.members[at]
+            .member
+            .step(self.now, inputs)
+            .into_iter()
+            .filter_map(member::Effect::into_output)
+        {
             self.handle_output(at, output);
         }
     }
@@ -304,8 +309,8 @@ impl TestCluster {
                 assert_eq!(known, digest, "members differ after entry {index}");
             }
             Output::Trace(_) => {}
-            end @ (Output::Exited | Output::Removed | Output::Fatal { .. }) => {
-                let fatal = matches!(end, Output::Fatal { .. });
+            end @ (Output::Exited | Output::Removed | Output::Fatal(_)) => {
+                let fatal = matches!(end, Output::Fatal(_));
                 assert!(self.allows_fatal || !fatal, "{}: {end:?}", self.members[at].config.name);
                 if !fatal {
                     // A graceful exit completes all pending writes.

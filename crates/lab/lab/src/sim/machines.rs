@@ -243,7 +243,7 @@ impl Machines {
 
     fn apply_action(&mut self, run: &mut InProcess, action: &Action) {
         // An action that does not apply is refused, as intended.
-        let done = run.lab_mut().act(action).is_ok();
+        let done = run.lab_mut().try_act(action).is_ok();
         match action {
             Action::Clock { machine, by_s } if done => {
                 *self.skews_s.entry(machine.clone()).or_default() += by_s;
@@ -303,7 +303,7 @@ impl Hosting for Machines {
             match entry.remove() {
                 PlannedAction::Act(action) => self.apply_action(run, &action),
                 PlannedAction::Type(machine, line) => {
-                    run.lab_mut().exec(&machine, &line).expect("the machines are known");
+                    run.lab_mut().try_exec(&machine, &line).expect("the machines are known");
                 }
                 PlannedAction::Release(release) => self.release = Some(release),
             }

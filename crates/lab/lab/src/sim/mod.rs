@@ -4,7 +4,6 @@
 //! every watch catches up.
 
 mod admin;
-mod bugs;
 mod client;
 mod contender;
 mod delays;
@@ -32,7 +31,6 @@ use member::MemberInfo;
 
 use crate::clients::OpCount;
 use crate::{InProcess, Micros, RecordedInput, SessionInput, SessionLog};
-pub use bugs::SimBug;
 use delays::Delays;
 use hosting::Hosting;
 use machines::Machines;
@@ -116,12 +114,7 @@ impl SimOptions {
 
 /// Runs one seed.
 pub fn simulate(options: SimOptions) -> SimReport {
-    simulate_with_bug(options, options.planted.map(SimBug::from))
-}
-
-/// Runs one seed with `bug` in place of [`SimOptions::planted`].
-pub fn simulate_with_bug(options: SimOptions, bug: Option<SimBug>) -> SimReport {
-    let swarm = SwarmConfig::generate(options.seed, bug);
+    let swarm = SwarmConfig::generate(options.seed, options.planted);
     if options.kubernetes {
         return kubernetes::simulate(options, swarm);
     }
@@ -130,15 +123,15 @@ pub fn simulate_with_bug(options: SimOptions, bug: Option<SimBug>) -> SimReport 
 
 /// A session with a seed's cluster, planned faults and rule that is off. It is not the same run: a
 /// session has no simulated clients, random network, special flags or injected bugs.
-pub fn fault_schedule(options: SimOptions, bug: Option<SimBug>) -> SessionLog {
-    let mut swarm = SwarmConfig::generate(options.seed, bug);
+pub fn fault_schedule(options: SimOptions) -> SessionLog {
+    let mut swarm = SwarmConfig::generate(options.seed, options.planted);
     if options.upgrades {
         swarm.session.profile = "3.4".into();
     }
     let (_, mut faults) = faults::generate(SimOptions { machines: false, ..options }, &swarm);
     faults.sort_by_key(|(time_us, _)| *time_us);
     let mut inputs = Vec::new();
-    if let Some(SimBug::RuleOff(rule)) = bug {
+    if let Some(InjectedBug::RuleOff(rule)) = options.planted {
         let what = frame::board::Command::Rule { rule, is_on: false }.to_input();
         inputs.push(RecordedInput { time_us: 0, what });
     }

@@ -123,7 +123,7 @@ impl Hosting for Processes {
             };
             let name = Self::configure_joiner(run, actor, members, member.id);
             let start = Action::Member { kind: ProcessAction::Start, member: name.clone() };
-            if run.lab_mut().act(&start).is_ok() {
+            if run.lab_mut().try_act(&start).is_ok() {
                 self.added.insert(url.clone(), (actor, true));
                 self.maybe_kill_joiner(run, &name);
             }
@@ -134,15 +134,15 @@ impl Hosting for Processes {
         self.reconfigure_joiner(run, members);
         let lab = run.lab_mut();
         lab.world_mut().end_crashes();
-        let _ = lab.act(&Action::Heal);
+        let _ = lab.try_act(&Action::Heal);
         for number in 1..=lab.world().member_count() {
             let member = format!("m{number}");
             // An action that does not apply is refused, as intended.
-            let _ =
-                lab.act(&Action::Member { kind: ProcessAction::Resume, member: member.clone() });
+            let _ = lab
+                .try_act(&Action::Member { kind: ProcessAction::Resume, member: member.clone() });
             let heal = DiskFault::Heal;
-            let _ = lab.act(&Action::Disk { member: member.clone(), fault: heal });
-            let _ = lab.act(&Action::Member { kind: ProcessAction::Start, member });
+            let _ = lab.try_act(&Action::Disk { member: member.clone(), fault: heal });
+            let _ = lab.try_act(&Action::Member { kind: ProcessAction::Start, member });
         }
     }
 

@@ -5,12 +5,11 @@ use cluster::{InjectedBug, NetworkOptions, WorldOptions};
 use frame::SessionOptions;
 use member::{AutoCompaction, MemberConfig};
 
-use super::bugs::{SimBug, member_constructor};
 use super::machines::MemberMachine;
 use super::operator::Task;
 use super::ops::Kind;
 use super::rng::Rng;
-use crate::{InProcess, Lab};
+use crate::{InProcess, Lab, LabConfig};
 
 /// All settings generated before a run.
 #[derive(Clone, Debug)]
@@ -19,7 +18,6 @@ pub(crate) struct SwarmConfig {
     pub(crate) world: WorldOptions,
     pub(crate) flags: MemberConfig,
     pub(crate) workload: Workload,
-    bug: Option<SimBug>,
 }
 
 /// The clients' workload.
@@ -56,11 +54,7 @@ pub(crate) struct Workload {
 }
 
 impl SwarmConfig {
-    pub(crate) fn generate(seed: u64, bug: Option<SimBug>) -> Self {
-        let injected_bug = match bug {
-            Some(SimBug::Injected(bug)) => Some(bug),
-            _ => None,
-        };
+    pub(crate) fn generate(seed: u64, injected_bug: Option<InjectedBug>) -> Self {
         let mut rng = Rng::for_faults(seed, 1);
         let members = rng.pick(&[1, 3, 3, 3, 3, 5]);
         let profile = rng.pick(&["3.3", "3.4", "3.5", "3.6", "3.7"]);
@@ -115,7 +109,7 @@ impl SwarmConfig {
             profile: profile.to_string(),
             ..SessionOptions::default()
         };
-        SwarmConfig { session, world, flags, workload, bug }
+        SwarmConfig { session, world, flags, workload }
     }
 
     /// Leaves out what differs between releases in real etcd too.
@@ -127,12 +121,14 @@ impl SwarmConfig {
     }
 
     pub(crate) fn start_session(&self) -> InProcess {
-        let lab = Lab::with_flags(self.session.clone(), self.world.clone(), self.flags.clone());
+        let (world, flags) = (self.world.clone(), self.flags.clone());
+        let lab =
+            Lab::with_hosts(LabConfig { world, flags, ..LabConfig::new(self.session.clone()) });
         let mut lab = lab.expect("simulated sessions have good options");
-        if let Some(SimBug::RuleOff(rule)) = self.bug {
+        if let Some(InjectedBug::RuleOff(rule)) = self.world.planted {
             lab.world_mut().switch_rule(rule, false);
         }
-        InProcess::with_members(lab, member_constructor(self.bug))
+        InProcess::new(lab)
     }
 }
 

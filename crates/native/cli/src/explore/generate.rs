@@ -322,7 +322,7 @@ impl Player {
 
 #[cfg(test)]
 mod tests {
-    use frame::board::whiteboard::{Answers, Logs};
+    use frame::board::whiteboard::Answers;
 
     use super::*;
 
@@ -335,7 +335,7 @@ mod tests {
             let is_drawable = |it: &&Command| !matches!(it, Command::Move(Move::Remove { .. }));
             for command in schedule.commands.iter().take_while(is_drawable) {
                 game.play(command).expect("the explorer has played it");
-                let logs = Logs::of_board(&game.board());
+                let logs = game.board().logs();
                 assert_eq!(Answers::new(&logs).violations, [], "seed {seed}: {logs}");
             }
         }

@@ -614,7 +614,7 @@ impl Verifier<'_> {
 
     /// Creates a session that is ready for the start script.
     fn boot(&self) -> Result<InProcess, String> {
-        let mut session = InProcess::new(Lab::new(self.lesson.options.clone())?);
+        let mut session = InProcess::new(Lab::try_new(self.lesson.options.clone())?);
         let leader_us = session.run_to_first_leader(LEADER_TIMEOUT_US)?;
         session.run_until(leader_us + PUBLISH_US);
         Ok(session)

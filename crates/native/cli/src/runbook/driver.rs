@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use anyhow::{Error, Result};
+use anyhow::Result;
 use frame::Outcome;
 use lab::{InProcess, LabEvent, Micros};
 use runbook::{Definitions, Effect, Input, Note, Runner};
@@ -114,10 +114,10 @@ impl Driver {
             }
             for event in events {
                 let input = match event {
-                    LabEvent::Hint { exec, text } => {
+                    LabEvent::Hint { exec, tip } => {
                         self.calls.get(&exec).map(|&(_, terminal)| Input::Remark {
                             terminal,
-                            tip: Some(text),
+                            tip: Some(tip.text.to_string()),
                             program: None,
                             code: None,
                             has_exited: false,
@@ -126,8 +126,8 @@ impl Driver {
                     LabEvent::Output { exec, text, .. } => {
                         self.calls.get(&exec).map(|&(_, terminal)| Input::Output { terminal, text })
                     }
-                    LabEvent::Done { exec, code, .. } => {
-                        self.send_line_report(exec)?;
+                    LabEvent::Done { exec, code, report, .. } => {
+                        self.send_line_report(exec, report)?;
                         if let Some((block, step)) = self.streams.remove(&exec) {
                             self.step(block, step).exec = None;
                         }
@@ -141,8 +141,11 @@ impl Driver {
         Ok(None)
     }
 
-    fn send_line_report(&mut self, exec: u64) -> Result<()> {
-        let report = self.cluster.lab_mut().take_line_report(exec);
+    fn send_line_report(
+        &mut self,
+        exec: u64,
+        report: Option<Box<frame::LineReport>>,
+    ) -> Result<()> {
         let Some((report, &(_, terminal))) = report.zip(self.calls.get(&exec)) else {
             return Ok(());
         };
@@ -169,7 +172,7 @@ impl Driver {
                     }
                 }
                 Effect::Interrupt { host } => {
-                    self.cluster.lab_mut().interrupt(&host).map_err(Error::msg)?
+                    self.cluster.lab_mut().try_apply(lab::SessionInput::Interrupt { host })?;
                 }
                 Effect::Lines { .. } => {}
                 Effect::Started { block, step, text } => {

@@ -9,8 +9,8 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Error, Result, bail};
-use lab::{InProcess, LabEvent, Micros, SessionOptions};
+use anyhow::{Context, Result, bail};
+use lab::{InProcess, LabEvent, Micros, SessionInput, SessionOptions};
 
 use super::copy::Copies;
 use super::keyboard::{Input, Keyboard, RawMode};
@@ -208,7 +208,6 @@ impl Shell {
 
     /// Passes input to the lab's console.
     fn send_input(&mut self, cluster: &mut InProcess, input: Input) -> Result<()> {
-        cluster.lab_mut().keep_raw_output();
         let prompt_us = std::mem::take(&mut self.prompt_time).as_micros() as Micros;
         if prompt_us > 0 {
             cluster.run_until(cluster.lab().now() + prompt_us);
@@ -234,9 +233,11 @@ impl Shell {
             Input::Interrupt if idle => {}
             Input::Interrupt => {
                 self.exiting = false;
-                lab.interrupt(CONSOLE).map_err(Error::msg)?;
+                lab.try_apply(SessionInput::Interrupt { host: CONSOLE.into() })?;
             }
-            Input::EndOfFile => lab.end_of_input(CONSOLE).map_err(Error::msg)?,
+            Input::EndOfFile => {
+                drop(lab.try_apply(SessionInput::EndOfInput { host: CONSOLE.into() })?)
+            }
         }
         Ok(())
     }
@@ -302,7 +303,7 @@ impl Shell {
         downloads: &mut Downloads,
     ) -> Result<()> {
         match event {
-            LabEvent::Output { .. } => print_output(cluster)?,
+            LabEvent::Output { stderr, bytes, .. } => print_output(stderr, &bytes)?,
             LabEvent::Done { exec, code, .. } => {
                 self.running.remove(&exec);
                 self.incomplete &= !self.running.is_empty();
@@ -319,7 +320,11 @@ impl Shell {
                     errln!("etcd-lab sh: {error:#}");
                     None
                 });
-                cluster.lab_mut().edited(CONSOLE, edit, saved).map_err(Error::msg)?;
+                cluster.lab_mut().try_apply(SessionInput::Edited {
+                    host: CONSOLE.into(),
+                    edit,
+                    text: saved,
+                })?;
             }
             _ => {}
         }

@@ -146,14 +146,13 @@ fn read_script(file: Option<&Path>) -> Result<String> {
 /// Runs a script, prints its output as it appears, and returns its exit status. A script that
 /// reaches the time limit is interrupted and has no status.
 fn exec(cluster: &mut InProcess, script: &str, downloads: &mut Downloads) -> Result<Option<i32>> {
-    cluster.lab_mut().keep_raw_output();
     let exec = cluster.lab_mut().try_exec(CONSOLE, script)?;
     let mut spinner = CommandSpinner::new(cluster.lab().now());
     let deadline = cluster.lab().now() + SCRIPT_TIMEOUT_US;
     loop {
         for event in cluster.take_events() {
             match event {
-                LabEvent::Output { .. } => print_output(cluster)?,
+                LabEvent::Output { stderr, bytes, .. } => print_output(stderr, &bytes)?,
                 LabEvent::Download { name, content, .. } => downloads.save(&name, &content),
                 LabEvent::Done { exec: ended, code, .. } if ended == exec => return Ok(Some(code)),
                 _ => {}
@@ -162,17 +161,15 @@ fn exec(cluster: &mut InProcess, script: &str, downloads: &mut Downloads) -> Res
         spinner.update(cluster.lab().now());
         if !cluster.run_window(deadline) {
             errln!("etcd-lab: {}", limits::SCRIPT_HOURS.exceeded_error());
-            cluster.lab_mut().interrupt(CONSOLE).map_err(Error::msg)?;
+            cluster.lab_mut().try_apply(lab::SessionInput::Interrupt { host: CONSOLE.into() })?;
             return Ok(None);
         }
     }
 }
 
 /// Passes the console's output through, byte for byte.
-fn print_output(cluster: &mut InProcess) -> Result<()> {
-    cluster.lab_mut().take_raw_output().iter().try_for_each(|raw| {
-        if raw.stderr { output::write_stderr(&raw.bytes) } else { output::write_stdout(&raw.bytes) }
-    })
+fn print_output(stderr: bool, bytes: &[u8]) -> Result<()> {
+    if stderr { output::write_stderr(bytes) } else { output::write_stdout(bytes) }
 }
 
 /// Shows how much virtual time a long command has taken so far.

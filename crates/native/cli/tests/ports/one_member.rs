@@ -140,14 +140,14 @@ async fn failpoints_are_listed_set_and_deleted_over_http() {
 
 #[tokio::test]
 async fn a_data_directory_of_an_earlier_version_opens_whole() {
-    let versions = crate::support::versions_with_file("data.txt");
+    let transcripts = test_support::stored_files("data.txt");
     // A killed member of 552d11cd leaves up to 256 KiB of zeros after its log.
-    for (version, zeros) in versions.iter().flat_map(|it| [(it, 0), (it, 256 * 1024)]) {
+    for (file, zeros) in transcripts.iter().flat_map(|it| [(it, 0), (it, 256 * 1024)]) {
         let mut etcd = Etcd::new();
         let mut copy = std::process::Command::new("cp");
         assert!(
             copy.arg("-R")
-                .arg(version.join("data"))
+                .arg(file.with_file_name("data"))
                 .arg(etcd.path("data"))
                 .status()
                 .unwrap()
@@ -158,7 +158,7 @@ async fn a_data_directory_of_an_earlier_version_opens_whole() {
         log.resize(log.len() + zeros, 0);
         std::fs::write(&segment, log).unwrap();
         etcd.start().await;
-        let expected = std::fs::read_to_string(version.join("data.txt")).unwrap();
+        let expected = std::fs::read_to_string(file).unwrap();
         let mut transcript = String::new();
         for command in expected.lines().filter_map(|line| line.strip_prefix("$ ")) {
             let line = format!(

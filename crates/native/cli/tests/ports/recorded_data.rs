@@ -11,7 +11,8 @@ use crate::support::{run, run_line};
 /// A member on the directory `dir` of a recorded archive.
 fn unpack(version: &str, archive: &str, dir: &str) -> Etcd {
     let mut etcd = Etcd::new();
-    let archive = test_support::workspace_path(&format!("tests/promises/{version}/data/{archive}"));
+    let archive =
+        test_support::workspace_path(&format!("tests/stored/data-directories/{version}/{archive}"));
     assert_eq!(run(Command::new("tar").arg("-xzf").arg(archive).current_dir(&etcd.dir.0)).0, 0);
     let name = Path::new(dir).file_name().expect("a name").display();
     etcd.set_flags(&format!("data-dir={dir} name={name}"));
@@ -34,6 +35,7 @@ async fn the_directory_of_a_killed_member_opens_whole_and_survives_another_kill(
         ("552d11cd-recorded", "", 30, "acknowledged\n", &plums, 3),
         ("e466fabf", "--user=root:pw", 29, "梨\n", &plums, 3),
         ("403343d2", "--user=root:pw", 29, "梨\n", &"quince\n".repeat(40_000), 6),
+        ("6da0f7d9", "--user=root:pw", 29, "梨\n", &"quince\n".repeat(40_000), 6),
     ] {
         let mut etcd = unpack(version, "killed.tar.gz", "killed");
         for revision in [revision, revision + 1] {
@@ -90,9 +92,12 @@ async fn etcdutl_warns_while_a_database_is_behind_its_wal() {
 #[tokio::test]
 async fn three_directories_form_their_cluster_again() {
     // The peer ports are part of the stored membership.
-    for (version, first_port) in
-        [("552d11cd-recorded", 26206), ("e466fabf", 18157), ("403343d2", 18217)]
-    {
+    for (version, first_port) in [
+        ("552d11cd-recorded", 26206),
+        ("e466fabf", 18157),
+        ("403343d2", 18217),
+        ("6da0f7d9", 18217),
+    ] {
         let mut members =
             [1, 2, 3].map(|it| unpack(version, "cluster.tar.gz", &format!("cluster/n{it}")));
         for (port, member) in (first_port..).zip(&mut members) {

@@ -38,26 +38,9 @@ fn the_pytest_fixture_starts_a_cluster() {
     assert_pytest_passes(&dir, "docs/examples/python/test_fixture.py", "4 passed");
 }
 
-#[test]
-#[ignore = "needs pytest"]
-fn python_tests_written_against_552d11cd_pass() {
-    let dir = TempDir::new("up-pytest-promises");
-    assert_pytest_passes(&dir, "tests/promises/552d11cd/test_fixture.py", "3 passed");
-}
-
 #[cfg(unix)]
 #[test]
 #[ignore = "needs node"]
 fn the_npm_package_starts_a_cluster() {
     assert_node_passes(&TempDir::new("up-node"), "docs/examples/node/start.test.mjs", "pass 3");
-}
-
-#[cfg(unix)]
-#[test]
-#[ignore = "needs node"]
-fn node_tests_written_against_552d11cd_pass() {
-    for (name, summary) in [("start.test.mjs", "pass 3"), ("up.test.mjs", "pass 1")] {
-        let file = format!("tests/promises/552d11cd/{name}");
-        assert_node_passes(&TempDir::new("up-node-promises"), &file, summary);
-    }
 }

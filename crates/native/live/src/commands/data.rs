@@ -113,7 +113,7 @@ pub(super) async fn expire(driver: &Handle, mut arguments: Arguments) -> Output 
 
 fn expire_tokens(driver: &mut Driver) {
     for member in 0..driver.world().member_count() as u16 {
-        driver.world_mut().tell_member(member, Control::ExpireTokens.into());
+        driver.world_mut().tell_member(member, member::Input::Control(Control::ExpireTokens));
     }
 }
 

@@ -134,7 +134,7 @@ pub(super) fn status(driver: &mut Driver, mut arguments: Arguments) -> Output {
     faults.extend((offset_s != 0).then(|| format!("clock client {offset_s:+}s")));
     if !is_json {
         let faults: String = faults.iter().map(|fault| format!("fault: {fault}\n")).collect();
-        return Ok(driver.world_mut().act(&Action::Status)? + &faults);
+        return Ok(driver.world_mut().try_act(&Action::Status)? + &faults);
     }
     let world = driver.world();
     let frame = world.view(&driver.cluster.statuses(), 0);

@@ -121,7 +121,7 @@ pub(super) fn start(driver: &mut Driver, name: &str) -> Output {
 
 pub(super) fn signal(driver: &mut Driver, member: u16, kind: ProcessAction) -> Output {
     let member = driver.member_name(member);
-    driver.world_mut().act(&Action::Member { kind, member })
+    driver.world_mut().try_act(&Action::Member { kind, member }).map_err(String::from)
 }
 
 /// Starts a member, and fails if clients cannot reach it.

@@ -124,9 +124,9 @@ async fn run_action(driver: &Handle, action: Action) -> Output {
                     driver.clear_faults();
                 }
                 // Unlike `Lab::act`, this keeps no record, which would grow with every command.
-                driver.world_mut().act(&action)
+                driver.world_mut().try_act(&action)
             };
-            driver.run(act).await
+            Ok(driver.run(act).await?)
         }
     }
 }

@@ -7,8 +7,7 @@ use super::mask::mask;
 
 /// Reports each statement that binds a tuple pattern to a tuple expression.
 pub fn findings(source: &Source) -> Vec<String> {
-    // Programs written against earlier versions are never edited.
-    if !source.is_rust() || source.is_generated() || source.path.starts_with("tests/promises/") {
+    if !source.is_rust() || source.is_generated() {
         return Vec::new();
     }
     let code = mask(&source.text);

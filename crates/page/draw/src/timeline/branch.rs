@@ -49,7 +49,7 @@ pub fn title(name: &str, log: &SessionLog, first: u32) -> String {
 /// The command line of an input that the user entered.
 pub fn visible_command(input: &SessionInput) -> Option<String> {
     match input {
-        SessionInput::Act(_) | SessionInput::Exec { .. } => {
+        SessionInput::Act(_) | SessionInput::Exec { .. } | SessionInput::Intervention(_) => {
             input.command().filter(|line| !line.trim().is_empty())
         }
         _ => None,

@@ -6,12 +6,12 @@
 mod answers;
 mod classics;
 mod history;
-mod logs;
 mod plans;
 mod practice;
 mod question;
-mod reader;
 mod violations;
+
+use session_input::manual::logs;
 
 pub use answers::Answers;
 pub use classics::Classic;

@@ -232,7 +232,7 @@ impl World {
     pub(crate) fn configure_member(&mut self, at: Micros, actor: MemberIndex) {
         let control =
             Control::Configure { is_manual: self.manual.is_some(), rules_off: self.rules_off };
-        self.send_input(at, actor, control.into());
+        self.send_input(at, actor, Input::Control(control));
     }
 
     pub(crate) fn send_input(&mut self, at: Micros, actor: MemberIndex, input: Input) {

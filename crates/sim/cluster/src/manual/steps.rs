@@ -179,11 +179,11 @@ impl World {
             Step::Draw(logs) => self.draw(&logs)?,
             Step::Control(actor, control) => {
                 manual.turn.cause = Some((actor, Cause::Control(control)));
-                self.send_input(at, actor, control.into());
+                self.send_input(at, actor, Input::Control(control));
                 // All clocks run at the same rate, so the timeout has passed for the others too.
                 if control == Control::ElectionTimeout {
                     for other in MemberIndex::of(&self.members).filter(|other| *other != actor) {
-                        self.send_input(at, other, Control::ExpireLeaderLease.into());
+                        self.send_input(at, other, Input::Control(Control::ExpireLeaderLease));
                     }
                 }
             }

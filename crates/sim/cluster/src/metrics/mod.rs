@@ -1,7 +1,7 @@
 //! A small Prometheus: scrapes each member once per virtual second and evaluates etcd's alerts.
 //!
 //! A member is sampled where it runs, at its first tick of each second. The sample travels with
-//! that turn's outputs, but is added after they are hashed, and no actor can observe it. A member
+//! that turn's effects, but is not hashed, and no actor can observe it. A member
 //! that does not tick is down, whether it has ended or is paused.
 
 mod alerts;
@@ -11,7 +11,7 @@ mod tests;
 
 use std::collections::VecDeque;
 
-use member::{Effect, Input, Member, MetricsSample, Output, TICK_US};
+use member::{Input, MetricsSample, TICK_US};
 use timeline::metrics::{Alert, AlertRule, Metrics, TimeRange};
 
 use crate::{MemberIndex, Micros, World};
@@ -24,11 +24,6 @@ const TARGETS_MAX: usize = 16;
 /// Whether a turn contains the member's first tick of a second.
 pub(crate) fn is_scrape_due(time: Micros, inputs: &[Input]) -> bool {
     time % SECOND_US < TICK_US && inputs.iter().any(|input| matches!(input, Input::Tick))
-}
-
-/// The member's sample as an output.
-pub(crate) fn sample_output(member: &Member) -> Option<Output> {
-    Some(Effect::Metrics(Box::new(member.metrics()?)).into())
 }
 
 /// One scrape of one process.

@@ -205,8 +205,8 @@ fn a_sample_is_not_part_of_the_trace_hash() {
     let initial_cluster = vec![PeerConfig { name: "m1".into(), peer_urls }];
     let config = MemberConfig { name: "m1".into(), initial_cluster, ..MemberConfig::default() };
     let inputs = vec![Input::Start { config: config.into(), disk: Vec::new() }, Input::Tick];
-    let outputs = Member::new().turn(0, inputs.clone());
-    let digest = TurnTrace::begin(0, &inputs).end(&outputs);
+    let effects = Member::new().step(0, inputs.clone());
+    let digest = TurnTrace::begin(0, &inputs).end_member_turn(&effects);
     let sampled = TurnResult::of(&mut Member::new(), 0, inputs);
-    assert_eq!((sampled.outputs.len(), sampled.digest), (outputs.len() + 1, digest));
+    assert_eq!((sampled.effects.len(), sampled.digest), (effects.len() + 1, digest));
 }

@@ -1,6 +1,6 @@
 //! Absorbs the results of a window: handles the actors' outputs in (time, actor) order.
 
-use member::{Effect, Input, Output};
+use member::{Effect, FatalKind, Input, Output};
 use raft_rules::{Decision, RaftDecision};
 use session_input::StepTarget;
 use timeline::sequence::ProcessState;
@@ -113,7 +113,7 @@ impl World {
             return;
         }
 
-        let TurnResult { mut outputs, digest, decisions } = done;
+        let TurnResult { mut effects, digest, decisions } = done;
         slot.trace.add(digest);
         self.events += inputs.len() as u64;
 
@@ -125,19 +125,21 @@ impl World {
         }
 
         let starts = inputs.iter().any(|input| matches!(input, Input::Start { .. }));
-        if starts && !self.survives_start(time, actor, &outputs) {
+        if starts && !self.survives_start(time, actor, &effects) {
             return;
         }
         self.note_decisions_before_outputs(time, &decisions);
-        let has_changed =
-            !decisions.is_empty() || outputs.iter().any(|it| matches!(it, Output::Trace(_)));
+        let has_changed = !decisions.is_empty()
+            || effects.iter().any(|it| matches!(it.output(), Some(Output::Trace(_))));
 
         // The process may end in this turn. Its batch commit comes before that, but after its writes.
-        let end = outputs
-            .pop_if(|it| matches!(it, Output::Exited | Output::Removed | Output::Fatal { .. }));
-        for output in outputs {
-            let is_first_write = starts && matches!(output, Output::Disk { op: 0, .. });
-            self.handle_member_output(time, actor, output);
+        let end = effects.pop_if(|it| {
+            matches!(it.output(), Some(Output::Exited | Output::Removed | Output::Fatal(_)))
+        });
+        for effect in effects {
+            let is_first_write =
+                starts && matches!(effect.output(), Some(Output::Disk { op: 0, .. }));
+            self.handle_member_effect(time, actor, effect);
             if is_first_write {
                 // etcd creates or repairs its files before it does anything else.
                 self.members[actor].disk.complete_all();
@@ -151,7 +153,7 @@ impl World {
             }
         }
         if let Some(end) = end {
-            self.handle_member_output(time, actor, end);
+            self.handle_member_effect(time, actor, end);
         }
 
         for decision in decisions {
@@ -200,25 +202,23 @@ impl World {
             }
             return;
         };
-        let outputs = vec![Output::Fatal { reason: text }];
-        let digest = TurnTrace::begin(time, &inputs).end(&outputs);
+        let effects = vec![Effect::Output(Output::Fatal(FatalKind::Panic.error(text)))];
+        let digest = TurnTrace::begin(time, &inputs).end_member_turn(&effects);
         self.absorb_member_turn(
             time,
             actor,
             inputs,
-            TurnResult { outputs, digest, decisions: Vec::new() },
+            TurnResult { effects, digest, decisions: Vec::new() },
         );
     }
 
-    fn handle_member_output(&mut self, time: Micros, actor: MemberIndex, output: Output) {
-        // Newer effects travel inside an `Output`, because that enum cannot grow.
-        let output = match Effect::from(output) {
+    fn handle_member_effect(&mut self, time: Micros, actor: MemberIndex, effect: Effect) {
+        let output = match effect {
             Effect::Output(output) => output,
             Effect::Log(event) => return self.forward_log_event(time, actor, event),
             Effect::ProbePeers => return self.probe_peers(time, actor),
             Effect::Metrics(sample) => return self.receive_sample(actor, *sample),
             Effect::Report(report) => return self.receive_report(time, actor, *report),
-            _ => return,
         };
 
         let from = ActorId::from(actor);
@@ -260,7 +260,9 @@ impl World {
                 let end = MemberEnd::Stopped { reason: "removed from the cluster".into() };
                 self.end_process_as(time, actor, end, ProcessState::Removed);
             }
-            Output::Fatal { reason } => self.end_process(time, actor, MemberEnd::Failed { reason }),
+            Output::Fatal(error) => {
+                self.end_process(time, actor, MemberEnd::Failed { reason: error.message })
+            }
         }
     }
 

@@ -8,7 +8,7 @@ use crate::browser::language::{current_language, fill, say};
 use crate::views::board::BoardRoot;
 use crate::widgets::ByIdentity;
 use crate::widgets::player::use_step_scroller;
-use frame::board::whiteboard::{Kind, Logs, Question};
+use frame::board::whiteboard::{Kind, Question};
 use frame::board::{Board, Puzzle};
 use yew::prelude::*;
 
@@ -39,7 +39,7 @@ fn Show(props: &Props) -> Html {
 
     // A history ends with the drawn logs, and a plan for a goal starts with them.
     let is_history = question.kind == Kind::Show(None);
-    let logs = Logs::of_board(board);
+    let logs = board.logs();
     let grid = Grid {
         logs: &logs,
         answers: None,

@@ -252,16 +252,13 @@ fn outcome_appearance(outcome: Outcome) -> (&'static str, &'static str, AttrValu
 
 fn render_outcome_mark(outcome: Outcome) -> Html {
     let (class, sign, name) = outcome_appearance(outcome);
-    // Programs know a step that was never opened as `not-done`.
-    let is_unopened = outcome == Outcome::NeverOpened;
     html! {
         <span
             class={classes!("outcome", class)}
             role="img"
             aria-label={name.clone()}
             title={name}
-            data-outcome={if is_unopened { "not-done" } else { class }}
-            data-never-opened={is_unopened.then_some("true")}
+            data-outcome={class}
         >
             { sign }
         </span>

@@ -62,7 +62,6 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
     };
     // The width is 0 while another pane covers the tab.
     let history = use_report(session, props.epoch, SCHEDULE, (width > 0.0).then_some(query)).report;
-    let holders = history.as_ref().map_or(&[][..], |it| &it.holders);
     let report = history.as_ref().and_then(|it| it.report.clone());
     let is_down = history.is_some() && report.is_none();
     let language = current_language();
@@ -159,7 +158,7 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
                         { render_diagram(report, &diagram, width, at, &select) }
                     }
                 </div>
-                { shown.map(|report| parts::render_leases(report, holders)) }
+                { shown.map(|report| parts::render_leases(report)) }
                 <p class="hint" data-testid="history-notes" hidden={notes.is_empty()}>{ notes.join(" ") }</p>
             </div>
             <div class="history-selected" data-figure="" aria-live="polite">

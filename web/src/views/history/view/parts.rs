@@ -54,8 +54,8 @@ pub(super) fn render_pager(
     }
 }
 
-pub(super) fn render_leases(report: &Report, holders: &[String]) -> Html {
-    let lease = |(at, lease): (usize, &Lease)| {
+pub(super) fn render_leases(report: &Report) -> Html {
+    let lease = |lease: &Lease| {
         let text = lease_text(lease, &current_language());
         html! {
             <li
@@ -66,7 +66,7 @@ pub(super) fn render_leases(report: &Report, holders: &[String]) -> Html {
             >
                 <code translate="no">
                     { text.id }
-                    { holders.get(at).filter(|it| !it.is_empty()).map(|it| format!(" ({it})")) }
+                    { lease.holder.as_ref().map(|it| format!(" ({it})")) }
                 </code>
                 <progress
                     aria-hidden="true"
@@ -86,7 +86,7 @@ pub(super) fn render_leases(report: &Report, holders: &[String]) -> Html {
     html! {
         <div class="history-leases" hidden={report.leases.is_empty()}>
             <p class="muted">{ say("Leases") }</p>
-            <ul>{ for report.leases.iter().enumerate().map(lease) }</ul>
+            <ul>{ for report.leases.iter().map(lease) }</ul>
         </div>
     }
 }

@@ -94,7 +94,8 @@ impl Editors {
                 && !pending.is_interrupted
             {
                 pending.is_interrupted = true;
-                let _ = lab.interrupt(&editor.console);
+                let _ = lab
+                    .try_apply(crate::SessionInput::Interrupt { host: editor.console.to_string() });
             }
         }
         if now < self.next_us || !may_begin {
@@ -112,7 +113,7 @@ impl Editors {
                 "{reads} get configmap notes-{note} -o json | sed 's/\"words\": \"/&{word} /' | \
                  {writes} replace -f -"
             );
-            if let Ok(exec) = lab.exec(&editor.console, &line) {
+            if let Ok(exec) = lab.try_exec(&editor.console, &line) {
                 let pending =
                     PendingUpdate { exec, note, word, since_us: now, is_interrupted: false };
                 editor.pending = Some(pending);

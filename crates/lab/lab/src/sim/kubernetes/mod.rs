@@ -58,7 +58,7 @@ pub(crate) fn simulate(options: SimOptions, mut swarm: SwarmConfig) -> SimReport
 
 /// Runs one seed over the cluster that a scene begins.
 pub(crate) fn simulate_scene(options: SimOptions, scene: &Scene) -> SimReport {
-    let mut swarm = SwarmConfig::generate(options.seed, options.planted.map(Into::into));
+    let mut swarm = SwarmConfig::generate(options.seed, options.planted);
     swarm.session = SessionOptions { seed: options.seed, ..scene.options.clone() };
     let members = scene.options.machines.iter().filter(|machine| machine.has_etcd).count();
     let plane = nodes::generate_plan(options, scene);
@@ -112,7 +112,7 @@ impl Cluster {
     /// Runs a line at the first console. It must succeed.
     fn run_line(&mut self, line: &str) -> Result<String, String> {
         let console = &self.plane.machines[0];
-        let exec = self.driver.run.lab_mut().exec(console, line)?;
+        let exec = self.driver.run.lab_mut().try_exec(console, line)?;
         let until = self.now() + LINE_TIMEOUT_US;
         while self.now() < until {
             self.run_until(self.now() + POLL_US);
@@ -122,7 +122,11 @@ impl Cluster {
                 None => {}
             }
         }
-        let _ = self.driver.run.lab_mut().interrupt(&self.plane.machines[0]);
+        let _ = self
+            .driver
+            .run
+            .lab_mut()
+            .try_apply(crate::SessionInput::Interrupt { host: self.plane.machines[0].clone() });
         Err(format!("'{line}' does not end"))
     }
 
@@ -139,7 +143,7 @@ impl Cluster {
         let end_us = begin_us + duration_us;
         while self.now() < end_us {
             for typed in self.plane.take_due(self.now() - begin_us) {
-                let _ = self.driver.run.lab_mut().exec(&typed.machine, &typed.line);
+                let _ = self.driver.run.lab_mut().try_exec(&typed.machine, &typed.line);
             }
             self.step_users();
         }

@@ -81,6 +81,6 @@ impl Hosting for Nodes {
 
     fn heal(&mut self, run: &mut InProcess, _: &[MemberInfo]) {
         run.lab_mut().world_mut().end_crashes();
-        let _ = run.lab_mut().act(&Action::Heal);
+        let _ = run.lab_mut().try_act(&Action::Heal);
     }
 }

@@ -299,7 +299,9 @@ impl Users {
             if let Some(pending) = &mut user.pending {
                 if now - pending.since_us > TIMEOUT_US && !pending.is_interrupted {
                     pending.is_interrupted = true;
-                    let _ = lab.interrupt(&user.console);
+                    let _ = lab.try_apply(crate::SessionInput::Interrupt {
+                        host: user.console.to_string(),
+                    });
                 }
                 continue;
             }
@@ -317,7 +319,7 @@ impl Users {
             }
             let kubectl = user.rng.pick(&plane.kubectl.iter().collect::<Vec<_>>());
             let line = wanted.kubectl_command(verb).replacen("kubectl", kubectl, 1);
-            if let Ok(exec) = lab.exec(&user.console, &line) {
+            if let Ok(exec) = lab.try_exec(&user.console, &line) {
                 user.pending = Some(PendingCommand {
                     exec,
                     object_index,

@@ -87,9 +87,12 @@ fn continuation_lines_and_stdin_appear_in_their_command_block(lab: &LabPage) {
     deliver_message(lab, &output_message(reader, "hello\n"));
     let password = exec(lab, "etcdctl user add root");
     deliver_message(lab, &done_message(reader, 0));
+    deliver_message(lab, &FromLab::Echo { call: password, is_on: false });
     deliver_message(lab, &output_message(password, "Password of root: "));
     lab.wait_until("a hidden line", || lab.count("textarea.secret") == 1);
-    let secret = exec(lab, "secret");
+    // A line that was in plain sight gets no stand-in.
+    let secret = exec(lab, "hello");
+    deliver_message(lab, &FromLab::HiddenLine { call: secret, line: "hello".into() });
     deliver_message(lab, &FromLab::Taken { call: secret, by: password });
     let tip = frame::Sentence::from("A second time, please.").into();
     deliver_message(lab, &FromLab::Hint { call: password, tip });

@@ -290,7 +290,7 @@ fn state_lists_the_members_as_soon_as_ready_resolves_and_act_changes_them() {
         state["members"][1]["version"].to_string().contains("3.5.")
     });
     lab.act(json!({"kind": "cut-one-way", "from": ["m1"], "to": ["m2"]}));
-    assert!(lab.exec_api("lab status").1.contains("m1 > m2"));
+    assert!(lab.exec_api("lab status").1.contains("cut links: m1>m2"));
     lab.act(json!({"kind": "clock", "machine": "client", "by_s": 86400}));
     assert_eq!(lab.exec_api("date +%F").1, "2026-01-02\n");
 }

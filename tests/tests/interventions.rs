@@ -1,6 +1,6 @@
 //! `lab timeout`, `lab drop`, `lab latency` and `lab zone` in a running cluster.
 
-use frame::session::{DIRECT_HOST, SessionInput};
+use frame::session::SessionInput;
 use frame::{MessageKind, Role};
 use lab::{InProcess, Lab, SessionOptions};
 

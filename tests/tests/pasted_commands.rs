@@ -87,7 +87,7 @@ impl Visit {
 
     fn enter(&mut self, line: &str) -> Shown {
         self.run.take_events();
-        let exec = self.run.lab_mut().try_exec(&self.host, line).expect("a console");
+        self.run.lab_mut().try_exec(&self.host, line).expect("a console");
         let until = self.run.lab().now() + COMMAND_US_MAX;
         let mut shown = Shown { code: None, output: String::new(), tips: Vec::new() };
         while shown.code.is_none() && self.run.run_window(until) {

@@ -161,16 +161,25 @@ fn an_unencrypted_value_can_be_read_and_edited() {
     assert_eq!(lab.eval("return document.documentElement.scrollWidth"), json!(390));
 
     lab.click("[data-testid=letter-edit]");
-    lab.eval(
-        "const field = document.querySelector('[data-testid=letter-text]');
-         field.value = field.value.replace('czNjcjN0', 'bmV3');",
-    );
-    lab.click("[data-testid=letter-put]");
+    let put = |from: &str, to: &str| {
+        lab.eval(&format!(
+            "const field = document.querySelector('[data-testid=letter-text]');
+             field.value = field.value.replace('{from}', '{to}');"
+        ));
+        lab.click("[data-testid=letter-put]");
+    };
+    put("type:", "tpe:");
+    lab.wait_until("the error", || lab.count("[data-testid=letter-error]") == 1);
+    assert!(lab.text("[data-testid=letter-error]").contains(r#"unknown field "tpe""#));
+    lab.exec_api("export ETCDCTL_CACERT=/etc/kubernetes/pki/etcd/ca.crt; ssh node01");
+    put("czNjcjN0", "bmV3");
+    put("tpe:", "type:");
     lab.wait_until("the new value", || {
         lab.text("[data-testid=letter-yaml]").contains("password: bmV3")
     });
     lab.click("[data-testid=letter-tab-history]");
     assert!(lab.text("[data-testid=way]").contains("POST"), "it is still the path of that write");
+    lab.exec_api("exit");
     let (_, output) =
         lab.exec_api("kubectl get secret db -o jsonpath={.data.password} | base64 -d");
     assert_eq!(output, "new");

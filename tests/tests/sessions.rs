@@ -1,7 +1,7 @@
 //! Tests reloads, links to a moment, session files and the browser's storage.
 
 use etcd_lab_tests::browser::LabPage;
-use etcd_lab_tests::user::{choose_file, console_blocks};
+use etcd_lab_tests::user::{choose_file, console_blocks, focus_console};
 use serde_json::json;
 
 const NOTICE: &str = ".banner .notice";
@@ -198,5 +198,56 @@ fn two_tabs_keep_their_own_sessions_and_full_storage_is_reported_once() {
     }
     wait_for_notice(&lab, "full or blocked");
     assert_eq!(lab.eval(stored), 2);
+    lab.assert_clean();
+}
+
+/// Whether the page, its storage or its link has the text.
+fn reveals(lab: &LabPage, text: &str) -> bool {
+    let all = "return document.documentElement.outerHTML + JSON.stringify([localStorage, sessionStorage])";
+    let session = session_format::decode(&share_link(lab)).session;
+    format!("{}{:?}", lab.eval(all), session.expect("a session")).contains(text)
+}
+
+/// Types a command, and answers its hidden prompts. Returns its output.
+fn answer_prompts(lab: &LabPage, line: &str, answers: &[&str]) -> String {
+    focus_console(lab);
+    lab.type_line(line);
+    let last = || console_blocks(lab).into_iter().rfind(|it| it.line == line);
+    for (count, answer) in answers.iter().enumerate() {
+        let is_asked = || last().is_some_and(|it| it.output.matches("assword").count() > count);
+        lab.wait_until("a hidden prompt", || is_asked() && lab.count("textarea.secret") == 1);
+        lab.type_line(answer);
+    }
+    lab.wait_until(line, || last().is_some_and(|it| it.status.is_some()));
+    last().expect("its block").output
+}
+
+#[test]
+fn a_hidden_password_of_a_stored_session_gets_a_stand_in_and_still_logs_in() {
+    let stored = test_support::read_recording("stored/browser-storage/6da0f7d9/password.json");
+    let lab = LabPage::start();
+    lab.open("?seed=1");
+    lab.eval(&format!("Object.assign(localStorage, ({stored}).local)"));
+    lab.open("?seed=2");
+    lab.click("[data-testid=resume]");
+    lab.wait_for("the session", |state| state["profile"] == "3.7" && state["held"] == false);
+    lab.wait_until("a stand-in", || !reveals(&lab, "hidden-quince"));
+
+    let created = answer_prompts(&lab, "etcdctl user add ann", &["made-up-tulip"; 2]);
+    assert!(created.contains("User ann created"), "{created}");
+    assert_eq!(lab.exec_api("etcdctl auth enable").0, 0);
+    assert!(!reveals(&lab, "made-up-tulip"));
+    let link = share_link(&lab);
+
+    lab.reload();
+    lab.act(json!({"kind": "play"}));
+    let read = answer_prompts(&lab, "etcdctl --user root get after", &["hidden-quince"]);
+    assert!(read.ends_with("after\n1\n"), "{read}");
+    assert!(!reveals(&lab, "hidden-quince"));
+    assert_eq!(lab.exec_api("etcdctl --user ann:made-up-tulip user get ann").0, 0);
+
+    lab.eval("localStorage.clear()");
+    lab.open(&link[link.find('?').expect("a query")..]);
+    wait_for_notice(&lab, "(etcdctl user add root)");
     lab.assert_clean();
 }

@@ -119,7 +119,7 @@ fn a_compressed_snapshot_opens_and_the_filter_points_to_deleted_keys() {
 }
 
 #[test]
-fn a_downloaded_snapshot_starts_as_a_cluster() {
+fn a_downloaded_snapshot_starts_as_a_cluster_without_its_password() {
     let lab = LabPage::start();
     lab.open("?profile=3.7");
     lab.eval(
@@ -127,7 +127,8 @@ fn a_downloaded_snapshot_starts_as_a_cluster() {
          HTMLAnchorElement.prototype.click = () => {};
          URL.createObjectURL = (blob) => { window.saved = blob; return 'blob:saved'; }",
     );
-    let line = "etcdctl put a saved; etcdctl snapshot save a.db; etcdctl del a; lab download a.db";
+    let line = "etcdctl put a saved; etcdctl user add root:pw; etcdctl auth enable; \
+                etcdctl --user root:pw snapshot save a.db; lab download a.db";
     assert_eq!(lab.exec_api(line).0, 0);
     let bytes = lab
         .await_promise("window.saved.arrayBuffer().then((it) => [...new Uint8Array(it)])", vec![]);

@@ -177,6 +177,7 @@ fn exec(controller: &Rc<Controller>, line: &JsValue, options: &JsValue) -> Promi
     // A machine's first console is named after the machine, without a number.
     let console = number_option(options, "console").filter(|console| *console > 0);
     let host = console.map_or(host.clone(), |console| format!("{host}:{console}"));
+    let line = crate::app::controller::hidden_lines::prepare_entry(controller, &host, line);
     notify(controller, LessonEvent::ReleaseHold);
     notify(controller, LessonEvent::LineEntered(line.clone()));
     submit_unattended(controller, Input::Line { host, line }).promise

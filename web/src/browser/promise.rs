@@ -16,6 +16,13 @@ pub(crate) struct Deferred {
 }
 
 impl Deferred {
+    /// The exit status and output of a command, unless its session ended first.
+    pub(crate) async fn command_result(self) -> Option<(i32, String)> {
+        let result = self.promise.await.ok()?;
+        let field = |name: &str| js_sys::Reflect::get(&result, &name.into()).ok();
+        Some((field("code")?.as_f64()? as i32, field("output")?.as_string()?))
+    }
+
     pub(crate) fn new() -> Deferred {
         let mut resolve = None;
         let mut reject = None;

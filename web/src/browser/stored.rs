@@ -36,7 +36,10 @@ impl Summary {
             saved_ms: fields.next()?.parse().ok()?,
             commands: fields.next()?.parse().ok()?,
             query: fields.next()?.into(),
-            last_command: fields.next()?.into(),
+            last_command: Some(fields.next()?)
+                .filter(|it| !is_input(it, value))
+                .unwrap_or_default()
+                .into(),
             chars: value.len(),
         })
     }
@@ -45,6 +48,14 @@ impl Summary {
     pub(crate) fn is_playground(&self) -> bool {
         self.query.starts_with("seed=") || self.query.starts_with("scene=")
     }
+}
+
+/// Whether a session has this line, or one that begins so, without a result. A command has read such a
+/// line, and earlier versions stored passwords there.
+fn is_input(line: &str, session: &str) -> bool {
+    let start = line.trim_end_matches('\u{2026}').replace('\\', "\\\\");
+    let mut entries = session.lines().filter_map(|it| it.strip_prefix("$\t"));
+    entries.any(|it| it.starts_with(&start) && it.split('\t').nth(1) == Some(""))
 }
 
 /// The stored sessions, newest first.

@@ -6,6 +6,7 @@
 use super::state::SessionState;
 use frame::session::{Moment, RecordedInput, SessionInput, SessionLog};
 use frame::{Action, Micros, SessionOptions, session};
+use session_format::stand_ins::Replacements;
 use std::rc::Rc;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -25,6 +26,8 @@ pub(crate) struct Branches {
     pub(crate) applied: u32,
     /// The first command whose replay did not give the recorded result, by index.
     pub(crate) diverged_at: Option<u32>,
+    /// Hidden lines have been replaced since the last seek, so the conductor has run other inputs.
+    pub(crate) is_rewritten: bool,
 }
 
 /// A seek that the conductor is working on.
@@ -64,7 +67,7 @@ impl Branches {
 
     pub(crate) fn from_log(log: SessionLog) -> Branches {
         let all = vec![Branch { log: Rc::new(log), origin: None }];
-        Branches { all, current: 0, applied: 0, diverged_at: None }
+        Branches { all, current: 0, applied: 0, diverged_at: None, is_rewritten: false }
     }
 
     pub(crate) fn log(&self) -> &SessionLog {
@@ -112,6 +115,12 @@ impl Branches {
         self.extend_to(input.time_us);
         self.log_mut().inputs.push(input);
         self.applied = index + 1;
+    }
+
+    pub(crate) fn replace_lines(&mut self, replacements: &Replacements) {
+        for branch in &mut self.all {
+            self.is_rewritten |= replacements.apply_to(Rc::make_mut(&mut branch.log));
+        }
     }
 
     /// A result that contradicts the recorded one does not replace it, so every replay reports it.
@@ -165,6 +174,15 @@ impl SessionState {
         Moment { time_us: self.frame.time_us.max(last_input_us), inputs: self.branches.applied }
     }
 
+    /// The target of a seek that comes back to the moment shown.
+    pub(crate) fn present(&self) -> SeekTarget {
+        SeekTarget {
+            branch: self.branches.current,
+            moment: self.moment(),
+            plays: !self.is_paused(),
+        }
+    }
+
     /// Whether the current branch continues after the moment shown.
     pub(crate) fn is_in_the_past(&self) -> bool {
         self.moment() < self.branches.log().end()
@@ -175,7 +193,16 @@ impl SessionState {
         let branches = Rc::make_mut(&mut self.branches);
         branches.extend_to(end_us);
         match event {
-            BranchEvent::SeekStarted(seeking) => self.seeking = Some(seeking),
+            BranchEvent::SeekStarted(seeking) => {
+                // A command may have printed a replaced line.
+                if std::mem::take(&mut branches.is_rewritten) {
+                    branches
+                        .all
+                        .iter_mut()
+                        .for_each(|it| Rc::make_mut(&mut it.log).results.clear());
+                }
+                self.seeking = Some(seeking);
+            }
             BranchEvent::Add(branch) => branches.all.push(branch),
             BranchEvent::DropNewest if branches.current + 1 < branches.all.len() => {
                 branches.all.pop();

@@ -26,11 +26,17 @@ pub(crate) enum Request {
     Deliver {
         arrives_us: Micros,
     },
-    /// Shows a host's terminal, and enters a line there.
+    /// Runs a view's command in a terminal of that machine, whatever the user has left there.
     Run {
         host: String,
         line: String,
+        /// Gets the exit status and the output.
+        on_end: Option<Callback<(i32, String)>>,
     },
+    /// Enters a line in the first terminal, as if the user had typed it.
+    Enter(String),
+    /// Puts a view's command into the terminal's input line.
+    InsertCommand(String),
     /// Puts a text into the terminal's input line.
     Insert(String),
     /// Shows and focuses a host's terminal.
@@ -61,6 +67,13 @@ pub(crate) enum Request {
     /// Names the next input after its button, for a demonstration.
     Label(Rc<str>),
     Redraw,
+}
+
+impl Request {
+    /// Runs a view's command on the first machine.
+    pub(crate) fn run(line: String) -> Request {
+        Request::Run { host: super::HOST.into(), line, on_end: None }
+    }
 }
 
 /// The page, as far as a view sees it.

@@ -85,7 +85,8 @@ pub use member_config::{
 pub use mvcc_report as history;
 pub use offline::{
     Backup, CustomV2Content, FileHash, Migrated, Restore, Restored, Schema, backup, corrupt,
-    find_custom_v2_content, hash_kv, live_keys, migrate, restore, snapshot_db, without_checksum,
+    disable_auth, find_custom_v2_content, hash_kv, live_keys, migrate, restore, snapshot_db,
+    without_checksum,
 };
 pub use offline::{database_at, missing_revisions};
 pub use proto::Profile;

@@ -1,6 +1,6 @@
 //! Decodes an etcd value for the value inspector: its byte layout and the object in it.
 
-use apimachinery::{protobuf, yaml};
+use apimachinery::{json, kinds, protobuf, yaml};
 use key_query::{DecodedValue, ValueSegment};
 use kube_report::ObjectSummary;
 
@@ -37,6 +37,30 @@ pub(crate) fn decode_value(value: &[u8]) -> DecodedValue {
     DecodedValue { segments, yaml, error }
 }
 
+/// The text to store for an edited object: the YAML for `auger`, or else JSON. `auger` and the API
+/// server would drop a misspelt field without a word, so that is an error too.
+pub(crate) fn check_edit(text: String, is_protobuf: bool) -> Result<String, String> {
+    let object = yaml::read(&text)?;
+    let [version, name] =
+        ["apiVersion", "kind"].map(|field| object[field].as_str().unwrap_or_default());
+    if version.is_empty() || name.is_empty() || !object["metadata"]["name"].is_string() {
+        return Err("apiVersion, kind and metadata.name are required".into());
+    }
+    match kinds::find_kind(version, name) {
+        Some(kind) => {
+            if let Some(path) = kinds::unknown_fields(kind, &object).first() {
+                return Err(format!("unknown field \"{path}\""));
+            }
+            protobuf::encode(&object)?;
+        }
+        None if is_protobuf => {
+            return Err(format!("no kind \"{name}\" is registered for version \"{version}\""));
+        }
+        None => {}
+    }
+    Ok(if is_protobuf { text } else { json::marshal(&object) })
+}
+
 /// Empty if the value cannot be decoded.
 pub(crate) fn summarise(value: &[u8]) -> ObjectSummary {
     let Ok(object) = protobuf::decode(value).or_else(|_| protobuf::decode_custom(value)) else {
@@ -62,6 +86,25 @@ fn byte_layout(all: impl IntoIterator<Item = (ValueSegment, usize)>) -> Vec<(Val
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_edit_is_stored_in_the_values_encoding_or_refused() {
+        let map = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n  colour: green\n";
+        assert_eq!(check_edit(map.into(), true).as_deref(), Ok(map));
+        for (from, to, error) in [
+            ("green", "\"blue", "line"),
+            ("data:\n  colour", "dta:\n  colour", "unknown field \"dta\""),
+            ("green", "[1]", "cannot unmarshal"),
+            ("ConfigMap", "ConfigMop", "no kind"),
+            (map, "", "required"),
+        ] {
+            let refusal = check_edit(map.replace(from, to), true).unwrap_err();
+            assert!(refusal.contains(error), "{to}: {refusal}");
+        }
+        let custom = "apiVersion: shop/v1\nkind: Till\nmetadata:\n  name: a\n";
+        let stored = check_edit(custom.into(), false).unwrap();
+        assert_eq!(decode_value(stored.as_bytes()).yaml, custom);
+    }
 
     #[test]
     fn a_value_is_decoded_as_far_as_possible() {

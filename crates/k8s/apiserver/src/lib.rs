@@ -78,6 +78,9 @@ pub fn handle_query(kernel: &dyn Kernel, question: KubeQuery) -> KubeReply {
                 .and_then(|it| it.versions(&key, revision))
                 .map_or(KubeReply::NoApiServer, KubeReply::Versions)
         }
+        KubeQuery::CheckEdit { yaml, is_protobuf } => {
+            KubeReply::Edit(inspect::check_edit(yaml, is_protobuf))
+        }
         KubeQuery::Decode { value } => KubeReply::Value(inspect::decode_value(&value)),
     }
 }

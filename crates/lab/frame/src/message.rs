@@ -220,6 +220,16 @@ pub enum FromLab {
         call: u64,
         by: u64,
     },
+    /// The command of `call` now waits for a line that the terminal must not show, or no longer does.
+    Echo {
+        call: u64,
+        is_on: bool,
+    },
+    /// A command has read this line of the entry `call` without echo.
+    HiddenLine {
+        call: u64,
+        line: String,
+    },
     /// A program opened a file in the editor, and waits for [`ToLab::Edited`].
     Edit {
         call: u64,

@@ -56,6 +56,8 @@ pub struct SeekResult {
     pub transcript: Vec<FromLab>,
     /// The results of all command lines that have ended, by index.
     pub results: BTreeMap<u32, LineResult>,
+    /// The lines of all [`FromLab::HiddenLine`]s so far.
+    pub hidden_lines: Vec<String>,
 }
 
 /// The state of the conductor's checkpoint cache.

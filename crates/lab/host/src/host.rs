@@ -239,6 +239,9 @@ impl Actor for Host {
             self.machine.run();
         }
         self.init.end_turn();
+        for (_, console) in self.consoles.all() {
+            outputs.extend(console.machine.keyboard().take_echo_changes());
+        }
         outputs.extend(self.machine.take_outputs());
         self.observer.prepend_to(&mut outputs, &self.machine);
         outputs
@@ -257,6 +260,8 @@ impl actor::Console for Host {
             cwd: console.cwd.borrow().clone(),
             is_busy: console.is_busy(),
             is_reading: console.busy.get() && console.machine.keyboard().has_reader(),
+            is_hidden: console.machine.keyboard().hides_input(),
+            etcdctl_env: console.etcdctl_env(),
         };
         self.consoles.all().into_iter().map(prompt).collect()
     }

@@ -95,6 +95,12 @@ impl Console {
         self.busy.get() || waits
     }
 
+    pub(crate) fn etcdctl_env(&self) -> Vec<(String, String)> {
+        let env = self.env.borrow();
+        let own = env.iter().filter(|(name, _)| name.starts_with("ETCDCTL_"));
+        own.map(|(name, value)| (name.clone(), value.clone())).collect()
+    }
+
     fn prompt(&self) -> ShellPrompt {
         let machine = self.machine.kernel().name().into();
         ShellPrompt { machine, user: self.user.clone(), cwd: self.cwd.borrow().clone() }

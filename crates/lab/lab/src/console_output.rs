@@ -1,6 +1,7 @@
 //! Turns the consoles' outputs into the session's events, and records the result of each line.
 
 use cluster::{ActorId, HostOutput, Prompt};
+use frame::editor::{Event, Reply};
 use frame::{CommandEnd, LineReport, ShellPrompt};
 
 use crate::consoles::{ConsoleId, entry_of};
@@ -57,10 +58,22 @@ impl Lab {
                 self.line_reports.remove(&exec);
                 LabEvent::Taken { exec, by: entry_of(by) }
             }
+            HostOutput::Echo { exec, is_on } => {
+                LabEvent::Echo { exec: entry_of(self.consoles.output_owner(exec)), is_on }
+            }
+            HostOutput::HiddenLine { exec, line } => {
+                self.inputs.hidden_lines.insert(line.trim().into());
+                LabEvent::HiddenLine { exec: entry_of(exec), line }
+            }
             HostOutput::Edit { exec, edit, path, text } => {
-                LabEvent::Edit { exec: entry_of(exec), edit, path, text: decode_lossy(&text) }
+                let text = decode_lossy(&text);
+                self.inputs.editors.record_read(edit, &text);
+                LabEvent::Edit { exec: entry_of(exec), edit, path, text }
             }
             HostOutput::Editor { exec, edit, event } => {
+                if let Event::Replied(Reply::Text(text)) = &event {
+                    self.inputs.editors.record_read(edit, text);
+                }
                 LabEvent::Editor { exec: entry_of(exec), edit, event }
             }
             HostOutput::Download { exec, name, content } => {

@@ -1,6 +1,6 @@
 //! Applies the user's inputs to a session and records them, with the result of each command line.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use cluster::HostInput;
 use frame::session::{DIRECT_HOST, LineResult, RecordedInput, SessionInput, SessionLog};
@@ -9,6 +9,7 @@ use xxhash_rust::xxh3::xxh3_64;
 
 use crate::consoles::{ConsoleId, Handover};
 use crate::direct_client::DirectCommand;
+use crate::editor_texts::EditorTexts;
 use crate::session::CLIENT;
 use crate::{Lab, LabError, LabErrorKind, Micros};
 
@@ -19,6 +20,8 @@ pub(crate) struct InputLog {
     lines: Vec<u32>,
     results: BTreeMap<u32, LineResult>,
     action_results: BTreeMap<u32, LineResult>,
+    pub(crate) editors: EditorTexts,
+    pub(crate) hidden_lines: BTreeSet<String>,
 }
 
 impl InputLog {
@@ -85,6 +88,10 @@ impl Lab {
             SessionInput::Act(_) | SessionInput::Manual(_) | SessionInput::Intervention(_)
         ) {
             let result = LineResult { code, output_hash: roles, ended_us: time_us };
+            self.inputs.action_results.insert(self.inputs.inputs.len() as u32, result);
+        }
+        if self.inputs.editors.record_input(&what) {
+            let result = LineResult { ended_us: time_us, ..LineResult::default() };
             self.inputs.action_results.insert(self.inputs.inputs.len() as u32, result);
         }
         self.inputs.inputs.push(RecordedInput { time_us, what });
@@ -234,9 +241,15 @@ impl Lab {
     }
 
     /// The results of the actions, by index in [`Lab::record`]. Their `output_hash` stands for the
-    /// members' terms and roles just before.
+    /// members' terms and roles just before. An editor's save after an upload has one too, if it
+    /// holds nothing of that upload.
     pub fn action_results(&self) -> &BTreeMap<u32, LineResult> {
         &self.inputs.action_results
+    }
+
+    /// The lines that commands have read without echo, trimmed.
+    pub fn hidden_lines(&self) -> &BTreeSet<String> {
+        &self.inputs.hidden_lines
     }
 
     /// The index in [`Lab::record`] of the line with this exec number.

@@ -34,6 +34,7 @@ mod consoles;
 mod direct_client;
 #[cfg(feature = "host")]
 mod drills;
+mod editor_texts;
 mod in_process;
 mod inputs;
 mod load;

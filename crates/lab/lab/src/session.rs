@@ -67,6 +67,14 @@ pub enum LabEvent {
         exec: u64,
         by: u64,
     },
+    Echo {
+        exec: u64,
+        is_on: bool,
+    },
+    HiddenLine {
+        exec: u64,
+        line: String,
+    },
     Edit {
         exec: u64,
         edit: u64,
@@ -433,6 +441,11 @@ impl Lab {
         self.prompt_of(began)
     }
 
+    /// Whether the user's terminal waits for a line that it must not show.
+    pub fn is_input_hidden(&self, host: &str) -> bool {
+        self.prompt(host).1.is_hidden
+    }
+
     pub(crate) fn prompt_of(&self, began: ConsoleId) -> (String, Prompt) {
         let (machine, console) = self.consoles.current_console(began);
         let machine = &self.machines[usize::from(machine)];
@@ -463,7 +476,8 @@ impl Lab {
     pub fn terminal(&self, host: &str) -> HostView {
         let (machine, console) = self.console_named(host).unwrap_or((CLIENT, 0));
         let view = self.host_view(machine, &self.machines[usize::from(machine)], console);
-        HostView { listens: Vec::new(), services: Vec::new(), last_call: None, ..view }
+        let HostView { name, at, user, address, cwd, busy, reading, .. } = view;
+        HostView { name, at, user, address, cwd, busy, reading, ..HostView::default() }
     }
 
     /// Answers a query of crate `timeline`.
@@ -503,6 +517,7 @@ impl Lab {
             cwd: prompt.cwd,
             busy: prompt.is_busy,
             reading: prompt.is_reading,
+            etcdctl_env: it.console.prompt(console).etcdctl_env,
             last_call: self.world.last_call(machine),
         }
     }

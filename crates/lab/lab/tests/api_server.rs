@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use host::{Host, HostOptions};
 use lab::{EPOCH_US, InProcess, Lab, SessionOptions, WorldOptions};
-use member::MemberConfig;
 use pki::{Certificate, Issuer, PrivateKey, Subject, Usage, issue, pem};
 
 const START_S: i64 = (EPOCH_US / 1_000_000) as i64;

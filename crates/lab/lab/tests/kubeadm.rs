@@ -4,7 +4,6 @@ use frame::MachineOptions;
 use frame::kubernetes::{KubeQuery, KubeReply, WriteView};
 use host::{Host, HostOptions};
 use lab::{InProcess, Lab, LabEvent, SessionOptions, WorldOptions};
-use member::MemberConfig;
 
 const SCENE: &str = include_str!("../../../../lessons/scenes/kubeadm.toml");
 pub(crate) const ETCDCTL: &str = "kubectl exec etcd-controlplane -n kube-system -- etcdctl \

@@ -5,7 +5,6 @@ use frame::Completion;
 use frame::kubernetes::{KubeQuery, KubeReply, ServerView, WriteKind, WriteView};
 use host::{Host, HostOptions};
 use lab::{InProcess, Lab, SessionOptions, WorldOptions};
-use member::MemberConfig;
 
 pub(crate) const SCENE: &str = include_str!("../../../../lessons/scenes/api-server.toml");
 const UNTIL_US: u64 = 120_000_000;

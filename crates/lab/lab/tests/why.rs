@@ -9,7 +9,6 @@ use std::collections::BTreeMap;
 
 use host::{Host, HostOptions};
 use lab::{InProcess, Lab, SessionOptions, WorldOptions};
-use member::MemberConfig;
 use serde_json::Value;
 
 const LINE_US: u64 = 120_000_000;

@@ -17,6 +17,7 @@ pub const BYTES_MAX: usize = 256 << 20;
 /// What to do with the contents of uploaded files, which can hold secrets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum UploadPolicy {
+    /// Also leaves out the editors' texts that may hold them.
     Omit,
     Include,
     /// Large contents are replaced by keys. The caller stores them elsewhere.
@@ -30,7 +31,8 @@ pub struct EncodedFile {
 }
 
 pub fn encode(session: &Session, uploads: UploadPolicy) -> EncodedFile {
-    let writer = write(session, uploads);
+    let shared = (uploads == UploadPolicy::Omit).then(|| session.without_uploads());
+    let writer = write(shared.as_ref().unwrap_or(session), uploads);
     let sum = checksum(writer.text.as_bytes());
     let text = format!("{MAGIC}{VERSION}\n{}{CHECKSUM}{sum:08x}\n", writer.text);
     EncodedFile { text, referenced: writer.referenced }

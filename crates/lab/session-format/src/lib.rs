@@ -13,6 +13,8 @@ pub mod link;
 mod read;
 pub mod script;
 mod shell;
+pub mod stand_ins;
+mod uploads;
 mod write;
 
 use primitives::Micros;

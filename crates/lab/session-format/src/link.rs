@@ -2,7 +2,7 @@
 //!
 //! The fragment is `s=`, a header and the data in base64url, and [`TRAILER`]. The header has the
 //! same layout in every version and its own check byte, so that damage is not mistaken for a newer
-//! version. A link never holds the contents of an upload.
+//! version. A link never holds anything of an upload.
 
 use miniz_oxide::deflate::core::{
     CompressorOxide, TDEFLFlush, compress_to_output, create_comp_flags_from_zip_params,
@@ -35,6 +35,11 @@ pub(crate) const DICTIONARY: &[u8] = include_bytes!("dictionary-1.bin");
 
 /// The fragment for a session, without `#`.
 pub fn encode(session: &Session) -> String {
+    encode_stored(&session.without_uploads())
+}
+
+/// A fragment that stays in this browser, and so keeps the editors' texts.
+pub fn encode_stored(session: &Session) -> String {
     let text = write(session, UploadPolicy::Omit).text;
     build_fragment(PREFIX, VERSION, deflate(DICTIONARY, text.as_bytes()))
 }
@@ -56,7 +61,8 @@ pub(crate) fn deflate(dictionary: &[u8], text: &[u8]) -> Vec<u8> {
 /// A valid but longer fragment, for a caller that has not loaded the compressor's code.
 pub fn encode_uncompressed(session: &Session) -> String {
     let mut data = Vec::new();
-    for block in write(session, UploadPolicy::Omit).text.as_bytes().chunks(usize::from(u16::MAX)) {
+    let text = write(&session.without_uploads(), UploadPolicy::Omit).text;
+    for block in text.as_bytes().chunks(usize::from(u16::MAX)) {
         let length = block.len() as u16;
         data.push(0);
         data.extend_from_slice(&length.to_le_bytes());

@@ -14,6 +14,7 @@ use session_input::{RecordedInput, SessionInput, SessionLog};
 use crate::shell::{
     comment_out, format_here_document, is_comment, is_incomplete, is_simple_command, quote_word,
 };
+use crate::uploads::without_uploads;
 use crate::write::FIRST_TERMINAL;
 
 /// The name that the script's first comment assumes.
@@ -55,6 +56,7 @@ struct Shell {
 
 /// `log` needs the end times of a session that has run. `scenes` are the built-in ones.
 pub fn export(log: &SessionLog, scenes: &[Scene]) -> String {
+    let log = &*without_uploads(log);
     let mut commands = group_commands(log);
     let scene = take_scene(log, scenes, &mut commands);
     let mut script = format_header(log, scene);
@@ -80,8 +82,6 @@ pub(crate) struct Entry {
     pub(crate) is_background: bool,
     /// It is what the user typed, so it takes just as long.
     pub(crate) is_verbatim: bool,
-    /// It holds a text that was saved in an editor.
-    pub(crate) has_saves: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -93,6 +93,7 @@ enum Purpose {
 
 /// The commands of a demonstration, without the scene's script.
 pub(crate) fn demonstration_entries(log: &SessionLog) -> Vec<Entry> {
+    let log = &*without_uploads(log);
     let mut commands = group_commands(log);
     commands
         .retain(|it| !matches!(log.inputs[it.input as usize].what, SessionInput::Opening { .. }));
@@ -149,7 +150,6 @@ fn to_entries(log: &SessionLog, commands: &[Command], purpose: Purpose) -> Vec<E
             status: command.status,
             is_running: command.end_us.is_none(),
             is_background,
-            has_saves: !command.saves.is_empty(),
         });
     }
     entries

@@ -143,6 +143,12 @@ impl Page {
             }
             LabEvent::Hint { exec, tip } => call_of(exec).map(|call| FromLab::Hint { call, tip }),
             LabEvent::Unfinished { exec } => call_of(exec).map(|call| FromLab::Unfinished { call }),
+            LabEvent::Echo { exec, is_on } => {
+                call_of(exec).map(|call| FromLab::Echo { call, is_on })
+            }
+            LabEvent::HiddenLine { exec, line } => {
+                call_of(exec).map(|call| FromLab::HiddenLine { call, line })
+            }
             LabEvent::Taken { exec, by } => {
                 let by = call_of(by).unwrap_or(0);
                 self.answers.forget(exec).map(|call| FromLab::Taken { call, by })

@@ -5,7 +5,9 @@
 //! returns at most one line, Ctrl-C discards unread input, and Ctrl-D is end of file for one read.
 //!
 //! Jobs started with `&` read end of file, whereas a real terminal stops them with SIGTTIN. Left out: raw
-//! mode, echo control (the page shows the input), and the limit of 4096 bytes per line.
+//! mode, and the limit of 4096 bytes per line.
+//!
+//! The front end echoes the input, unless the keyboard [hides it](Keyboard::hides_input).
 
 use posix::limits::{CONSOLE_OUTPUT, TERMINAL_OUTPUT};
 use std::cell::{Cell, RefCell};
@@ -56,6 +58,18 @@ pub struct Keyboard {
     /// out the reads of stopped jobs.
     readers: RefCell<Rc<()>>,
     wakers: RefCell<Vec<Waker>>,
+    /// A program has turned the echo off for the next line.
+    is_echo_off: Cell<bool>,
+    /// The output ends with a prompt for a password. A program behind `ssh` or `kubectl exec` cannot
+    /// turn this terminal's echo off.
+    is_at_password_prompt: Cell<bool>,
+    /// The exec whose hidden read was reported last.
+    reported_hidden: Cell<Option<u64>>,
+}
+
+fn is_password_prompt(output: &[u8]) -> bool {
+    let line = output.rsplit(|byte| *byte == b'\n').next().unwrap_or_default().trim_ascii_end();
+    line.ends_with(b":") && line.windows(8).any(|word| word.eq_ignore_ascii_case(b"password"))
 }
 
 impl Keyboard {
@@ -106,11 +120,30 @@ impl Keyboard {
         Rc::strong_count(&self.readers.borrow()) > 1
     }
 
+    /// A program waits for a line that the terminal must not show.
+    pub fn hides_input(&self) -> bool {
+        self.has_reader() && (self.is_echo_off.get() || self.is_at_password_prompt.get())
+    }
+
+    /// Reports how [`Keyboard::hides_input`] has changed since the last call.
+    pub fn take_echo_changes(&self) -> impl Iterator<Item = HostOutput> + use<> {
+        let now = self.hides_input().then(|| self.running.get());
+        let before = self.reported_hidden.replace(now);
+        let changes = [(before, true), (now, false)].into_iter().filter(move |_| before != now);
+        changes.filter_map(|(exec, is_on)| Some(HostOutput::Echo { exec: exec?, is_on }))
+    }
+
+    fn restore_echo(&self) {
+        self.is_echo_off.set(false);
+        self.is_at_password_prompt.set(false);
+    }
+
     /// Directs input to the programs of `exec`, or to the prompt if it is 0.
     pub fn set_foreground(&self, exec: u64) {
         self.rest.borrow_mut().clear();
         self.readers.take();
         self.running.set(exec);
+        self.restore_echo();
     }
 
     fn wake(&self) {
@@ -166,6 +199,7 @@ impl Terminal for Machine {
         self.console_state.printed.set((exec, total));
         self.console_state.observer.on_output(self.clock().now_us(), bytes);
         self.write_console(stderr, bytes);
+        self.keyboard().is_at_password_prompt.set(is_password_prompt(bytes));
         let printed = self.shared.printed_bytes.get() + bytes.len();
         self.shared.printed_bytes.set(printed);
         Some(if printed > CONSOLE_BYTES_PER_MS { 1_000 } else { 0 })
@@ -173,6 +207,10 @@ impl Terminal for Machine {
 
     fn read_line(&self, max_bytes: usize) -> LocalFuture<'_, Vec<u8>> {
         Box::pin(self.read_keyboard(max_bytes))
+    }
+
+    fn set_echo(&self, is_on: bool) {
+        self.keyboard().is_echo_off.set(!is_on);
     }
 
     fn attach_console(&self, machine: &str, console: u16) {
@@ -258,6 +296,18 @@ impl Machine {
         std::future::poll_fn(|cx| self.take_line(cx, Some(by))).await
     }
 
+    /// Reports the line that is about to be read, if it is hidden. A command's own entry has been
+    /// shown whole.
+    fn report_hidden_line(&self, running: u64) {
+        if let Some(KeyboardInput::Block(entry)) = self.keyboard().queue.borrow().front()
+            && entry.exec != running
+            && self.keyboard().hides_input()
+        {
+            let line = entry.lines.front().cloned().unwrap_or_default();
+            self.push_output(HostOutput::HiddenLine { exec: entry.exec, line });
+        }
+    }
+
     async fn read_keyboard(&self, max_bytes: usize) -> Vec<u8> {
         let keyboard = self.keyboard();
         let reading = Cell::new(None);
@@ -276,9 +326,11 @@ impl Machine {
                     keyboard.register_waker(cx);
                     return Poll::Pending;
                 }
+                self.report_hidden_line(running);
                 match std::task::ready!(self.take_line(cx, Some(running))) {
                     Line::Eof => return Poll::Ready(Vec::new()),
                     Line::Text { text, .. } => {
+                        keyboard.restore_echo();
                         keyboard.rest.replace((text + "\n").into_bytes());
                     }
                 }

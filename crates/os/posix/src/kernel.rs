@@ -102,6 +102,9 @@ pub trait Terminal {
     /// Bytes of one line; none at end of file.
     fn read_line(&self, max_bytes: usize) -> LocalFuture<'_, Vec<u8>>;
 
+    /// Hides the next line that a program reads, or shows it again.
+    fn set_echo(&self, is_on: bool);
+
     /// Switches the user to a console of `machine` until that console exits.
     fn attach_console(&self, machine: &str, console: u16);
 }

@@ -292,6 +292,12 @@ impl System for Adapter {
             && self.process.io.get(0).is_some_and(|stdin| stdin.is_terminal())
     }
 
+    fn set_echo(&self, is_on: bool) {
+        if self.is_terminal() {
+            self.process.kernel.set_echo(is_on);
+        }
+    }
+
     fn read_line(&self) -> LocalFuture<'_, Option<Vec<u8>>> {
         Box::pin(async move {
             let mut borrowed = StdinGuard { cell: &self.stdin, reader: self.stdin.take() };

@@ -1,5 +1,5 @@
-//! `lab`: the page's actions as commands. `lab profile`, `lab answer` and `lab download` are handled
-//! locally.
+//! `lab`: the page's actions as commands. `lab profile`, `answer`, `download` and `disable-auth` are
+//! handled locally.
 
 use posix::{Process, ToolResult};
 use proto::Profile;
@@ -15,6 +15,9 @@ pub(super) async fn lab(process: Process) -> ToolResult {
     }
     if words[0] == "answer" {
         return print_answer(&process).await;
+    }
+    if words[0] == "disable-auth" {
+        return disable_auth(&process).await;
     }
     if words[0] == "download" {
         return crate::download::download(&process).await;
@@ -50,6 +53,24 @@ async fn print_answer(process: &Process) -> ToolResult {
     };
     let value: Vec<&str> = words[2..].iter().flat_map(|word| word.split_whitespace()).collect();
     process.print(format!("answer {name}: {}\n", value.join(" "))).await?;
+    Ok(0)
+}
+
+/// Makes a real cluster's snapshot usable without one of its passwords.
+async fn disable_auth(process: &Process) -> ToolResult {
+    let [_, name] = &process.text_arguments()[..] else {
+        return process.fail(1, "disable-auth takes one file".to_string()).await;
+    };
+    let path = posix::path::normalise(&process.cwd, name);
+    process.kernel.fetch_data_dirs(std::slice::from_ref(&path)).await;
+    let change = || {
+        let changed = member::disable_auth(&process.kernel.read(&path)?.into())?;
+        Ok::<(), String>(process.kernel.write(&path, &changed, process.user)?)
+    };
+    if let Err(error) = change() {
+        return process.fail(1, format!("disable-auth: {name}: {error}")).await;
+    }
+    process.print(format!("Authentication is disabled in {name}\n")).await?;
     Ok(0)
 }
 

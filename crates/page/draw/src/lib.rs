@@ -36,6 +36,7 @@ mod member;
 pub mod members;
 mod membership;
 pub mod metrics;
+pub mod offered;
 mod print;
 mod quorum;
 mod region;

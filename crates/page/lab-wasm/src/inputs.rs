@@ -155,6 +155,12 @@ impl Conductor {
                 LabEvent::Unfinished { exec } => {
                     self.report_line(exec, |call| FromLab::Unfinished { call });
                 }
+                LabEvent::Echo { exec, is_on } => {
+                    self.report_line(exec, |call| FromLab::Echo { call, is_on });
+                }
+                LabEvent::HiddenLine { exec, line } => {
+                    self.report_line(exec, |call| FromLab::HiddenLine { call, line: line.clone() });
+                }
                 LabEvent::Taken { exec, by } => {
                     if let Some(call) = self.answers.forget(exec) {
                         let replayed = |exec| replayed_call_id(&self.lab, exec);

@@ -162,6 +162,7 @@ impl Conductor {
             moment: self.position().moment,
             transcript: self.transcript.messages().to_vec(),
             results: self.lab.log().results,
+            hidden_lines: self.lab.hidden_lines().iter().cloned().collect(),
         }))));
         if !self.control.is_ready {
             self.move_members_to_workers();

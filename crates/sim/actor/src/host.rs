@@ -160,6 +160,10 @@ pub struct Prompt {
     pub is_busy: bool,
     /// The foreground command waits for a line of its standard input.
     pub is_reading: bool,
+    /// That line must not be shown.
+    pub is_hidden: bool,
+    /// The exported variables whose names begin with `ETCDCTL_`.
+    pub etcdctl_env: Vec<(String, String)>,
 }
 
 /// A question to a host.
@@ -358,4 +362,9 @@ pub enum HostOutput {
     Observed(Box<host_query::Observation>),
     /// Precedes `Follow` or `Left` with the rest of a partly read entry, which this console gives up.
     Unread { exec: u64, text: String },
+    /// The command of `exec` now waits for a hidden line, or no longer does. It comes first in its
+    /// turn, so that a user who answers any output of that turn knows. It is only an observation.
+    Echo { exec: u64, is_on: bool },
+    /// A command has read this line of the entry `exec` without echo. It is only an observation.
+    HiddenLine { exec: u64, line: String },
 }

@@ -73,6 +73,8 @@ where
                     | HostOutput::Observed(_)
                     | HostOutput::LineReport { .. }
                     | HostOutput::PartDone { .. }
+                    | HostOutput::Echo { .. }
+                    | HostOutput::HiddenLine { .. }
             )
         };
         let digest = if outputs.iter().any(is_observation) {

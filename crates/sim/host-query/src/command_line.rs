@@ -31,6 +31,78 @@ pub fn quote_remote(command: &str) -> String {
     if command.split(' ').all(is_plain) { command.into() } else { quote_text(command) }
 }
 
+/// The line that writes an edited text to a key. `etcdctl` has its connection flags. If `is_protobuf`,
+/// the text is YAML, and nothing is written unless `auger` can encode it.
+pub fn put_edited_value(etcdctl: &str, key: &str, text: &str, is_protobuf: bool) -> String {
+    // The here-document's delimiter must not occur as a line of the text.
+    let mut end = "END".to_string();
+    while text.lines().any(|line| line == end) {
+        end.push('_');
+    }
+    let put = format!("{etcdctl} put {}", quote(key));
+    let command = if is_protobuf {
+        format!("auger encode <<'{end}' > /tmp/edited.pb && {put} < /tmp/edited.pb")
+    } else {
+        format!("{put} <<'{end}'")
+    };
+    format!("{command}\n{}\n{end}", text.trim_end())
+}
+
+/// Whether an entry has the form of [`put_edited_value`], and so holds what the cluster had stored.
+pub fn is_edited_value(entry: &str) -> bool {
+    entry
+        .split_once('\n')
+        .is_some_and(|(first, _)| first.contains("<<'END") && first.contains(" put "))
+}
+
+/// The exported variables with which an etcdctl of the line would refuse to run, because it has their
+/// flag too.
+pub fn shadowed_variables<'e>(line: &str, exported: &'e [(String, String)]) -> Vec<&'e str> {
+    let mut shadowed = Vec::new();
+    for word in etcdctl_calls(line).iter().flatten() {
+        let flag = word.split('=').next().and_then(|it| it.strip_prefix("--"));
+        let Some(flag) = flag.or(word.starts_with("-w").then_some("write-out")) else { continue };
+        let variable = format!("ETCDCTL_{}", flag.replace('-', "_").to_ascii_uppercase());
+        shadowed.extend(exported.iter().map(|it| it.0.as_str()).find(|name| *name == variable));
+    }
+    shadowed
+}
+
+/// The words of each command of the line that runs etcdctl in this shell.
+pub fn etcdctl_calls(line: &str) -> Vec<Vec<String>> {
+    let commands = split(line.lines().next().unwrap_or_default()).commands.into_iter();
+    let values = commands.map(|words| Vec::from_iter(words.into_iter().map(|word| word.value)));
+    values
+        .filter(|words| words.iter().find(|it| !it.contains('=')).is_some_and(|it| it == "etcdctl"))
+        .collect()
+}
+
+/// The line in a form that runs with the variables `wanted` in a shell that has exported `present`,
+/// and leaves that shell as it is.
+pub fn with_variables(
+    line: &str,
+    present: &[(String, String)],
+    wanted: &[(String, String)],
+) -> String {
+    let unwanted = present.iter().filter(|it| wanted.iter().all(|(name, _)| *name != it.0));
+    let missing = wanted.iter().filter(|it| !present.contains(it));
+    let mut start = String::new();
+    for (builtin, words) in [
+        ("unset", Vec::from_iter(unwanted.map(|it| it.0.clone()))),
+        ("export", missing.map(|(name, value)| format!("{name}={}", quote(value))).collect()),
+    ] {
+        if !words.is_empty() {
+            start += &format!("{builtin} {}; ", words.join(" "));
+        }
+    }
+    if start.is_empty() {
+        return line.into();
+    }
+    // A here-document or a comment must end before the parenthesis.
+    let end = if line.contains(['\n', '#']) { "\n" } else { "" };
+    format!("({start}{line}{end})")
+}
+
 fn is_plain(word: &str) -> bool {
     !word.is_empty() && word.chars().all(|c| c.is_alphanumeric() || "-_=/.,:@%+".contains(c))
 }

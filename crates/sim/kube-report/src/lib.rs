@@ -23,6 +23,8 @@ pub enum KubeQuery {
     Versions { key: String, revision: i64 },
     /// Asks for the state of the components. Answered with [`KubeReply::ControlPlane`].
     ControlPlane,
+    /// Checks an edited object. Answered with [`KubeReply::Edit`].
+    CheckEdit { yaml: String, is_protobuf: bool },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +35,9 @@ pub enum KubeReply {
     Value(DecodedValue),
     Versions(Versions),
     ControlPlane(crate::control_plane::MachineReport),
+    /// The text for `auger` or `etcdctl put`, or why the
+    /// object cannot be stored as it was written.
+    Edit(Result<String, String>),
 }
 
 /// An API server, as its requests show it.

@@ -22,6 +22,7 @@ usage: lab kill|stop|start|pause|resume|wipe|trap MEMBER
        lab reseed NUMBER      use another seed for timeouts and network delays
        lab answer NAME VALUE  answer a question of a lesson
        lab download FILE      save a file to your computer
+       lab disable-auth FILE  disable authentication in a snapshot
        lab wait MEMBER|URL    wait until it is healthy
        lab settle             wait until all running members are healthy
        lab status             show members, partitions and the time

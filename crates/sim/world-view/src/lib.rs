@@ -253,6 +253,8 @@ pub struct HostView {
     pub busy: bool,
     /// It waits for a line of its standard input.
     pub reading: bool,
+    /// The `ETCDCTL_*` variables of its own shell, even while its user is logged in elsewhere.
+    pub etcdctl_env: Vec<(String, String)>,
     /// The newest call that a program on this host made, if any.
     pub last_call: Option<CallView>,
 }

@@ -2,7 +2,6 @@
 
 use crate::activity::handle::ActivityHandle;
 use crate::browser::language::say;
-use crate::session::HOST;
 use crate::session::handle::Request;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -37,7 +36,7 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
             let is_busy = page.session_state().frame.hosts.first().is_some_and(|host| host.busy);
             is_refused.set(is_busy);
             if !is_busy {
-                page.send(Request::Run { host: HOST.into(), line });
+                page.send(Request::Enter(line));
             }
         }
     };

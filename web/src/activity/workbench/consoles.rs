@@ -4,7 +4,9 @@
 use super::Workbench;
 use crate::session::HOST;
 use crate::terminal::console::Console;
+use draw::offered::{Origin, Terminals};
 use frame::HostView;
+use frame::session::SessionInput;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -141,6 +143,29 @@ impl Workbench {
         if !self.terminal.consoles.shown().contains(&host) {
             self.terminal.consoles.unread.insert(host);
         }
+    }
+
+    /// The console and the line with which to run a command that is meant for the console `host`.
+    pub(crate) fn place_command(&self, host: &str, line: &str, origin: Origin) -> (String, String) {
+        let names = self.console_names();
+        let is_waiting =
+            |console: &Rc<Console>| console.is_continuing() || console.running_count() > 0;
+        let active_first = std::iter::once(&self.terminal.consoles.host).chain(&names);
+        let mut inputs = self.session.branches.applied_inputs().iter();
+        let terminals = Terminals {
+            frame: &self.session.frame,
+            open: active_first
+                .map(|it| (&**it, self.find_console(it).is_some_and(is_waiting)))
+                .collect(),
+            has_upload: inputs.any(|input| matches!(input.what, SessionInput::Upload { .. })),
+        };
+        terminals.place(&self.console_name(host), line, origin)
+    }
+
+    /// `None` if that console has not been opened.
+    pub(crate) fn find_console(&self, host: &str) -> Option<&Rc<Console>> {
+        let active = (*self.terminal.consoles.host == *host).then_some(&self.terminal.console);
+        active.or(self.terminal.consoles.others.get(host))
     }
 
     pub(crate) fn console_named(&self, host: &str) -> &Rc<Console> {

@@ -47,6 +47,15 @@ impl Workbench {
                 self.console_for_call(call).mark_unfinished(call);
                 self.confirm_history(call);
             }
+            FromLab::Echo { call, is_on } => {
+                if let Some(block) = self.console_for_call(call).block_mut(call) {
+                    block.hides_input = !is_on;
+                }
+            }
+            FromLab::HiddenLine { call, line } => {
+                self.console_for_call(call).hide_line(call, &line);
+                self.terminal.pending_history.retain(|(of, _)| *of != call);
+            }
             FromLab::Taken { call, by } => {
                 if self.console_for_call(call).lines_before(call).is_some() {
                     self.confirm_history(call);
@@ -112,8 +121,8 @@ impl Workbench {
 
     /// Adds a line to the history, or defers that if it may be a command's input or its next
     /// line.
-    pub(crate) fn add_to_history(&mut self, call: u64, line: &str) {
-        if self.terminal.console.running_count() == 0 {
+    pub(crate) fn add_to_history(&mut self, call: u64, host: &str, line: &str) {
+        if self.console_for_host(host).running_count() == 0 {
             Rc::make_mut(&mut self.page.history).push(line);
         } else {
             self.terminal.pending_history.push((call, line.to_owned()));

@@ -96,7 +96,7 @@ impl Workbench {
         match event {
             TerminalEvent::LineSent { call, host, line } => {
                 let prompt = self.shell_prompt(&host);
-                self.add_to_history(call, &line);
+                self.add_to_history(call, &host, &line);
                 self.session.diagram.replays.freeze(&self.session.diagram.shown_frame);
                 let is_typed = self.terminal.typed_line.take_if(|typed| *typed == line).is_some();
                 let console = self.console_for_host(&host);

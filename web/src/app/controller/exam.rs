@@ -169,7 +169,7 @@ pub(crate) fn record_exam_task(controller: &Rc<Controller>, goals: Option<&[Goal
             time_us: state.session.frame.time_us,
             is_settled: goals.is_some_and(|goals| is_settled(&state, goals, settle_us)),
             is_over: attempt.is_over(now_ms()),
-            recording: &|| format!("#{}", link::encode(&session_until_now(controller))),
+            recording: &|| format!("#{}", link::encode_stored(&session_until_now(controller))),
         };
         verdict = Some(attempt.tasks[task.position].observe(&seen));
     });

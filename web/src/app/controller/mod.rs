@@ -9,6 +9,7 @@ pub(crate) mod drill;
 pub(crate) mod effects;
 pub(crate) mod exam;
 pub(crate) mod handle;
+pub(crate) mod hidden_lines;
 pub(crate) mod idle;
 pub(crate) mod input_queue;
 mod interventions;
@@ -405,9 +406,9 @@ impl Controller {
             _ => None,
         };
         match machine {
-            Some(machine) => {
-                self.run_line(HOST, format!("ssh {machine} systemctl start --no-block etcd"))
-            }
+            Some(machine) => drop(
+                self.run_command(HOST, &format!("ssh {machine} systemctl start --no-block etcd")),
+            ),
             None => {
                 let starts = matches!(action, Action::Member { kind: ProcessAction::Start, .. });
                 let done = self.submit_action(action);
@@ -506,8 +507,9 @@ impl Controller {
         {
             session.is_frame_pending = false;
         }
+        let hidden_lines = hidden_lines::reported_lines(&message);
         if self.state.borrow_mut().skips_visit(&message) {
-            return;
+            return hidden_lines::hide_lines(self, &hidden_lines);
         }
         let answer = Settlement::from_message(&message);
         // Every line of a multi-line entry resolves with the result of the whole entry.
@@ -544,6 +546,7 @@ impl Controller {
             _ => (None, None),
         };
         self.dispatch(Event::FromLab(message));
+        hidden_lines::hide_lines(self, &hidden_lines);
         arriving.iter().for_each(|seeking| on_seek_finished(self, seeking));
         trap.iter().for_each(|text| recover_from_trap(self, text.as_deref()));
         handle_log_change(self, log_change);

@@ -16,6 +16,7 @@ use crate::activity::workbench::settings::Settings;
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::dom::{element_by_selector, element_by_testid};
 use crate::browser::promise::Deferred;
+use crate::session::HOST;
 use crate::session::branches::{BranchEvent, SeekTarget};
 use crate::session::connection::Connection;
 use crate::session::handle::{Request, SessionHandle, SessionOwner};
@@ -23,6 +24,7 @@ use crate::session::state::SessionState;
 use crate::terminal::editor::OpenFile;
 use crate::terminal::{TerminalHandle, TerminalOwner, TerminalRequest};
 use bytes::Bytes;
+use draw::offered::Origin;
 use frame::session::SessionInput;
 use frame::{Action, FromLab, Offer, Speed, ToLab};
 use std::cell::Ref;
@@ -39,21 +41,32 @@ impl Controller {
 
     /// Runs a line that a person has typed, or has chosen in a tip. Only such a line opens the pager.
     pub(super) fn enter(self: &Rc<Self>, host: &str, line: String) {
+        let line = super::hidden_lines::prepare_entry(self, host, line);
         self.dispatch(TerminalEvent::Typed(line.clone()));
         self.run_line(host, line);
     }
 
+    /// Runs a view's command in a terminal of that machine in which it works.
+    pub(crate) fn run_command(self: &Rc<Self>, host: &str, line: &str) -> Option<Deferred> {
+        let (host, line) = self.state().place_command(host, line, Origin::View);
+        self.run_line(&host, line)
+    }
+
     /// Shows a console and runs a line there. The keyboard, tips and every button come through here.
-    pub(crate) fn run_line(self: &Rc<Self>, host: &str, line: String) {
+    /// There is no result if the open lesson enters the line itself.
+    pub(crate) fn run_line(self: &Rc<Self>, host: &str, line: String) -> Option<Deferred> {
         self.dispatch(TerminalEvent::SwitchConsole(host.into()));
         let host = self.active_host();
         // A script plays in the first terminal.
         let is_first = self.state().session.frame.hosts.first().is_none_or(|it| *it.name == *host);
-        if !(is_first && self.follow_script(&line)) {
-            submit_input(self, Input::Line { host: host.to_string(), line: line.clone() });
-            submit_input(self, Input::ResumeAfterSeek);
-            notify(self, LessonEvent::LineEntered(line));
+        if is_first && self.follow_script(&line) {
+            return None;
         }
+        let command =
+            submit_input(self, Input::Line { host: host.to_string(), line: line.clone() });
+        submit_input(self, Input::ResumeAfterSeek);
+        notify(self, LessonEvent::LineEntered(line));
+        Some(command)
     }
 
     /// Returns true if the open lesson takes the line as its next command, and enters it itself.
@@ -89,7 +102,20 @@ impl SessionOwner for Controller {
             Request::Deliver { arrives_us } => {
                 crate::app::controller::interventions::run_to_reaction(&self, arrives_us)
             }
-            Request::Run { host, line } => self.run_line(&host, line),
+            Request::Run { host, line, on_end } => {
+                let command = self.run_command(&host, &line);
+                if let Some((command, on_end)) = command.zip(on_end) {
+                    yew::platform::spawn_local(async move {
+                        command.command_result().await.into_iter().for_each(|it| on_end.emit(it));
+                    });
+                }
+            }
+            Request::Enter(line) => drop(self.run_line(HOST, line)),
+            Request::InsertCommand(line) => {
+                let (host, line) = self.state().place_command(HOST, &line, Origin::View);
+                self.dispatch(TerminalEvent::SwitchConsole(host));
+                self.dispatch(TerminalEvent::Insert(line));
+            }
             Request::Insert(text) => self.dispatch(TerminalEvent::Insert(text)),
             Request::OpenTerminal(host) => {
                 self.dispatch(TerminalEvent::SwitchConsole(host));
@@ -167,6 +193,7 @@ impl TerminalOwner for Controller {
             }
             TerminalRequest::Enter(line) => self.enter(&host, line),
             TerminalRequest::Offer(Offer { line, cluster: None }) => {
+                let (host, line) = self.state().place_command(&host, &line, Origin::Tip);
                 self.enter(&host, line);
                 focus_console(&self);
             }

@@ -93,20 +93,29 @@ pub(crate) fn can_seek(controller: &Controller) -> bool {
 /// Asks a question at earlier times, and returns to the present. The page shows none of those moments,
 /// and takes all of it for one seek.
 pub(crate) fn visit(controller: &Rc<Controller>, times_us: &[Micros], ask: &dyn Fn()) {
+    let branch = controller.state().session.branches.current;
+    let log = controller.state().session.branch_log(branch);
+    let moments = Vec::from_iter(times_us.iter().map(|time_us| (branch, log.moment_at(*time_us))));
+    visit_moments(controller, &moments, ask);
+}
+
+/// Like [`visit`], for moments of any branch.
+pub(super) fn visit_moments(
+    controller: &Rc<Controller>,
+    moments: &[(usize, Moment)],
+    ask: &dyn Fn(),
+) {
     let state = controller.state();
-    let branch = state.session.branches.current;
-    let present =
-        SeekTarget { branch, moment: state.session.moment(), plays: !state.session.is_paused() };
-    let log = state.session.branch_log(branch);
+    let present = state.session.present();
+    let branches = Rc::clone(&state.session.branches);
     let steps = state.step_goals();
     drop(state);
     refresh_overview(controller);
-    controller.change_state(|state| state.session.visits_left = times_us.len());
-    for time_us in times_us {
-        let to = log.moment_at(*time_us);
+    controller.change_state(|state| state.session.visits_left = moments.len());
+    for &(branch, to) in moments {
         controller.connection.send(&ToLab::Seek(Box::new(Seek {
             call: controller.connection.next_call_id(),
-            inputs: log.inputs.clone(),
+            inputs: branches.all[branch].log.inputs.clone(),
             to,
             steps: steps.clone(),
         })));
@@ -245,7 +254,8 @@ fn replay_recording(
 pub(crate) fn on_seek_finished(controller: &Rc<Controller>, seeking: &PendingSeek) {
     controller.reject_calls_before(seeking.call, "the session was rewound");
     // An input may have been on its way when the seek was sent.
-    let is_stale = controller.state().session.branches.log().inputs.len() != seeking.inputs_sent;
+    let branches = Rc::clone(&controller.state().session.branches);
+    let is_stale = branches.log().inputs.len() != seeking.inputs_sent || branches.is_rewritten;
     let next = controller.seeker.next.take();
     if let Some((target, deferred)) = next {
         return deferred.resolve(&seek_now(controller, target).promise);

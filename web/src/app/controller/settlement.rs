@@ -50,6 +50,8 @@ impl Settlement {
             | FromLab::Output { .. }
             | FromLab::Measured { .. }
             | FromLab::Unfinished { .. }
+            | FromLab::Echo { .. }
+            | FromLab::HiddenLine { .. }
             | FromLab::Edit { .. }
             | FromLab::Editor { .. }
             | FromLab::Hint { .. }

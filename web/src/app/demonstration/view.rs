@@ -174,8 +174,8 @@ fn render_notices(editor: &Editor, session: &SessionFacts, send: &Callback<Edito
             </p>
             <p class="callout warn" hidden={uploads.is_empty()} data-testid="demonstration-uploads">
                 { fill(
-                    "Your uploads ({0}) and their edits are left out, so commands that need them \
-                     will fail.",
+                    "Your uploads ({0}) and later edits of existing files are left out, so \
+                     commands that need them will fail.",
                     &[&uploads],
                 ) }
             </p>

@@ -166,6 +166,7 @@ fn open_decoded(
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&query));
     }
     let replaced_session = controller.connection.session_number();
+    let is_own = replaces.is_some();
     let source = replaces.filter(|_| problem.is_none());
     *controller.sharing.saver.restoring.borrow_mut() =
         Some(PendingRestore { replaced_session, source, view: view.clone() });
@@ -189,9 +190,28 @@ fn open_decoded(
                 update_url(&controller);
             }
             view.iter().for_each(|(name, value)| restore_setting(&controller, name, value));
+            if view.iter().all(|(name, _)| name != super::save::HAS_STAND_INS) {
+                crate::app::controller::hidden_lines::search_other_moments(&controller);
+            }
+            if !is_own {
+                name_stand_ins(&controller);
+            }
         }
     });
     deferred
+}
+
+/// Tells the reader of a link or a file how to log in. An exam's tasks are opened like links.
+fn name_stand_ins(controller: &Rc<Controller>) {
+    let branches = Rc::clone(&controller.state().session.branches);
+    let named = session_format::stand_ins::stand_ins(branches.log())
+        .into_iter()
+        .map(|it| format!("{} ({})", it.text, draw::wording::ellipsise(it.command, 40)));
+    let list = Vec::from_iter(named).join(", ");
+    if !list.is_empty() && !super::query_string(controller).starts_with("exam=") {
+        let text = fill("Hidden passwords are replaced in this session. Use {0}.", &[&list]);
+        show_load_notice(controller, text);
+    }
 }
 
 /// `page` has the reader's own settings, such as the language.

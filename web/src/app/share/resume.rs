@@ -14,7 +14,7 @@ pub(crate) fn render_resume_chip(controller: &ControllerHandle, offer: Option<&S
     html! {
         <span class="offer resume" data-testid="resume-offer">
             <button
-                title={fill("Its last command was: {0}", &[&last_command])}
+                title={(!last_command.is_empty()).then(|| fill("Its last command was: {0}", &[&last_command]))}
                 data-testid="resume"
                 onclick={click_callback(controller, move |controller| resume_stored_session(controller, &key))}
             >

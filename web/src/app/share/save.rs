@@ -33,6 +33,9 @@ const TAB_TEXT: &str = "etcd-lab.tab-session";
 /// In `sessionStorage`: the scene, the key and the text of the playground to go back to.
 const TAB_WAY_BACK: &str = "etcd-lab.way-back";
 
+/// The setting of a stored session whose hidden lines have all been found.
+pub(super) const HAS_STAND_INS: &str = "stand-ins";
+
 /// The virtual time that is kept after the last command of a running session, and of a paused one.
 const IDLE_TAIL_US: Micros = 5 * 60_000_000;
 const PAUSED_TAIL_US: Micros = 60 * 60_000_000;
@@ -190,6 +193,7 @@ impl State {
             ("tab", self.page.tab.map_or("", |tab| tab.testid())),
             ("layout", self.chosen_layout.map_or("", |layout| layout.as_str())),
             ("view", self.page.chosen_view.testid()),
+            (HAS_STAND_INS, "1"),
         ];
         settings.iter().map(|(name, value)| ((*name).into(), (*value).into())).collect()
     }

@@ -126,7 +126,7 @@ fn Sections(props: &Props) -> Html {
             .then(|| explain_problem(DecodeProblem::TooLarge(Limit::Time), false)),
         (!snapshot.linked_uploads.is_empty()).then(|| {
             fill(
-                "The link does not include the files that you uploaded ({0}).",
+                "The link leaves out your uploads ({0}), and later edits of existing files.",
                 &[&snapshot.linked_uploads],
             )
         }),
@@ -146,7 +146,7 @@ fn Sections(props: &Props) -> Html {
                 <p class="hint">
                     { fill(
                         "Replays your commands and opens paused at {0}. The link contains \
-                         everything that you typed, including passwords.",
+                         what you typed, except at hidden prompts.",
                         &[&time],
                     ) }
                 </p>
@@ -188,7 +188,7 @@ fn Sections(props: &Props) -> Html {
                 </p>
                 <label class="share-uploads" hidden={!snapshot.has_uploads}>
                     <input ref={includes_uploads} type="checkbox" data-testid="share-uploads" />
-                    { say("Include uploaded files in the session file. They may contain secrets.") }
+                    { say("Include uploads and later edits in the session file. They may contain secrets.") }
                 </label>
                 <div class="verbs">
                     <button

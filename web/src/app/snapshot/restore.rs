@@ -7,14 +7,12 @@ use crate::app::controller::Controller;
 use crate::app::controller::input_queue::submit_input;
 use crate::app::controller::new_cluster::confirm_and_replace_cluster;
 use crate::browser::language::fill;
-use crate::browser::promise::Deferred;
 use crate::session::HOST;
 use crate::session::handle::SessionOwner;
 use crate::session::params::Params;
 use crate::views::Tab;
 use bytes::Bytes;
 use frame::{PROFILES, SessionOptions};
-use js_sys::Reflect;
 use std::rc::Rc;
 use yew::platform::spawn_local;
 
@@ -23,9 +21,6 @@ use yew::platform::spawn_local;
 pub(crate) const SNAPSHOT_MAX_BYTES: usize = 24 << 20;
 /// A larger file is restored to one member.
 const THREE_MEMBERS_MAX_BYTES: usize = 8 << 20;
-/// etcd's error for a request without credentials while authentication is enabled.
-const NEEDS_USER: &str = "user name is empty";
-
 /// A new session, and the commands that restore a file in it.
 struct Plan {
     options: SessionOptions,
@@ -35,7 +30,7 @@ struct Plan {
 }
 
 impl Plan {
-    fn new(name: &str, size: usize, release: &str) -> Plan {
+    fn new(name: &str, size: usize, release: &str, has_auth: bool) -> Plan {
         let known = PROFILES.into_iter().find(|profile| release.starts_with(profile));
         let profile = known.unwrap_or(PROFILES[PROFILES.len() - 1]);
         let members = if size <= THREE_MEMBERS_MAX_BYTES { 3 } else { 1 };
@@ -62,8 +57,9 @@ impl Plan {
         let kill = each("; ", &|name, _| format!("lab kill {name}"));
         let start = each("; ", &|name, _| format!("lab start {name}"));
         let api = if profile == "3.3" { "export ETCDCTL_API=3\n" } else { "" };
+        let auth = if has_auth { format!("lab disable-auth {file}\n") } else { String::new() };
         let script = format!(
-            "{api}{kill}; rm -r /var/lib/etcd/m*.data
+            "{api}{auth}{kill}; rm -r /var/lib/etcd/m*.data
              CLUSTER={}
              {}
              {start}; lab settle
@@ -93,6 +89,7 @@ pub(crate) fn start_from_snapshot(
     name: String,
     content: Bytes,
     release: &str,
+    has_auth: bool,
 ) {
     if content.len() > SNAPSHOT_MAX_BYTES {
         return controller.dispatch(PageEvent::Notice(fill(
@@ -100,7 +97,7 @@ pub(crate) fn start_from_snapshot(
             &[&name, &(SNAPSHOT_MAX_BYTES >> 20)],
         )));
     }
-    let Plan { options, file, commands } = Plan::new(&name, content.len(), release);
+    let Plan { options, file, commands } = Plan::new(&name, content.len(), release, has_auth);
     let params = (*controller.state().session.params).clone();
     let before = controller.connection.session_number();
     confirm_and_replace_cluster(controller, Params { options, scene: None, ..params });
@@ -113,7 +110,7 @@ pub(crate) fn start_from_snapshot(
     let lines = commands.into_iter().map(|line| Input::Line { host: HOST.into(), line });
     spawn_local(async move {
         for input in std::iter::once(upload).chain(lines) {
-            let result = await_command(submit_input(&controller, input)).await;
+            let result = submit_input(&controller, input).command_result().await;
             // The user may have rewound or left the session.
             let Some((code, output)) = result.filter(|_| controller.epoch() == epoch) else {
                 return;
@@ -128,28 +125,13 @@ pub(crate) fn start_from_snapshot(
 
 /// Explains why a command failed, given its output.
 fn report_restore_failure(controller: &Rc<Controller>, name: &str, output: &str) {
-    let text = if output.contains(NEEDS_USER) {
-        controller.dispatch(Event::Tab(Some(Tab::Keys)));
-        fill(
-            "{0} is restored, and has authentication enabled. Add --user NAME:PASSWORD to etcdctl, \
-             with a user of the original cluster.",
-            &[&name],
-        )
-    } else {
-        // The restore commands write their errors to this file.
-        if output.is_empty() {
-            controller.run_line(HOST, "tail -n 1 restore.log".into());
-        }
-        fill("{0} could not be started as a cluster. The terminal shows the error.", &[&name])
-    };
+    // The restore commands write their errors to this file.
+    if output.is_empty() {
+        controller.run_line(HOST, "tail -n 1 restore.log".into());
+    }
+    let text =
+        fill("{0} could not be started as a cluster. The terminal shows the error.", &[&name]);
     controller.dispatch(PageEvent::Notice(text));
-}
-
-/// The exit status and output of a command, unless its session ended first.
-async fn await_command(command: Deferred) -> Option<(i32, String)> {
-    let result = command.promise.await.ok()?;
-    let field = |name: &str| Reflect::get(&result, &name.into()).ok();
-    Some((field("code")?.as_f64()? as i32, field("output")?.as_string()?))
 }
 
 #[cfg(test)]
@@ -162,10 +144,10 @@ mod tests {
 
     #[test]
     fn the_plan_fits_the_release_the_size_and_the_kind_of_file() {
-        let old = Plan::new("a.db", 20_480 + 32, "3.4.23");
+        let old = Plan::new("a.db", 20_480 + 32, "3.4.23", false);
         assert_eq!((old.options.profile.as_str(), restore_commands(&old).len()), ("3.4", 3));
         assert!(restore_commands(&old)[0].starts_with("etcdctl snapshot restore a.db --name m1 "));
-        let large = Plan::new("db", SNAPSHOT_MAX_BYTES, "");
+        let large = Plan::new("db", SNAPSHOT_MAX_BYTES, "", false);
         assert_eq!((large.options.members, restore_commands(&large).len()), (1, 1));
         assert!(
             restore_commands(&large)[0]
@@ -178,7 +160,7 @@ mod tests {
         for (name, file) in
             [("-a $(b);'.db", "a___b___.db"), ("..", "snapshot.db"), ("x\ny", "x_y")]
         {
-            assert_eq!(Plan::new(name, 32, "3.5").file, file);
+            assert_eq!(Plan::new(name, 32, "3.5", false).file, file);
         }
     }
 }

@@ -41,6 +41,10 @@ pub(crate) struct Block {
     pub(crate) is_typed: bool,
     /// The line was waiting when Ctrl-C discarded it.
     pub(crate) is_discarded: bool,
+    /// The command waits for a line that must not be shown.
+    pub(crate) hides_input: bool,
+    /// The command has read such a line, or the block is one.
+    pub(crate) has_hidden_line: bool,
     /// The number and the pid of each job that the line has started.
     pub(crate) started_jobs: Vec<(u32, u32)>,
     /// The id of the first piece that was printed after the command had ended, and the lines whose
@@ -266,10 +270,17 @@ impl Console {
         }
         let gone = self.blocks.remove(at);
         if let Some(reader) = self.block_mut(by) {
-            let secret = reader.output.asks_for_secret();
-            let shown =
-                if secret { "" } else { gone.line.strip_suffix('\n').unwrap_or(&gone.line) };
-            reader.output.push(Kind::Typed, &format!("{shown}\n"), BLOCK_BYTES_MAX);
+            reader.has_hidden_line |= gone.has_hidden_line;
+            let line = gone.line.strip_suffix('\n').unwrap_or(&gone.line);
+            reader.output.push(Kind::Typed, &format!("{line}\n"), BLOCK_BYTES_MAX);
+        }
+    }
+
+    /// Removes a line that a command has read without echo from this call's block.
+    pub(crate) fn hide_line(&mut self, call: u64, line: &str) {
+        if let Some(block) = self.block_mut(call) {
+            block.line = block.line.replacen(line, "", 1).trim_start_matches('\n').into();
+            block.has_hidden_line = true;
         }
     }
 
@@ -357,7 +368,7 @@ impl Console {
 
     /// The command in the foreground asks for a password.
     pub(crate) fn asks_for_secret(&self) -> bool {
-        self.foreground().is_some_and(|block| block.output.asks_for_secret())
+        self.foreground().is_some_and(|block| block.hides_input)
     }
 
     /// All calls of the same block.

@@ -213,12 +213,6 @@ impl Output {
         let is_plain = line.bytes().all(|byte| matches!(byte, b' '..=b'~'));
         if line.len() <= PROMPT_BYTES_MAX && is_plain { line } else { "" }
     }
-
-    /// Whether the last line is a password prompt.
-    pub(crate) fn asks_for_secret(&self) -> bool {
-        let line = self.unterminated_line().trim_end();
-        line.ends_with(':') && line.to_ascii_lowercase().contains("password")
-    }
 }
 
 #[cfg(test)]
@@ -345,19 +339,5 @@ mod tests {
         let long = output(&pair.repeat(5000));
         assert!(long.pieces.len() < 2 * STDERR_PIECES_MAX);
         assert_eq!(long.text(), "out\nerror\n".repeat(5000));
-    }
-
-    #[test]
-    fn password_prompts_are_recognised() {
-        for (text, secret) in [
-            ("Password of root: ", true),
-            ("Type password of x again for confirmation: ", true),
-            ("x\nNew password: ", true),
-            ("password: set\n", false),
-            ("Name: ", false),
-            ("", false),
-        ] {
-            assert_eq!(output(&[(Kind::Stdout, text)]).asks_for_secret(), secret, "{text}");
-        }
     }
 }

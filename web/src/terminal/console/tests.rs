@@ -152,10 +152,11 @@ fn a_password_does_not_show() {
     let mut console = Console::default();
     add_line(&mut console, 1, "etcdctl user add root");
     console.print_stdout(1, "Password of root: ");
+    console.block_mut(1).unwrap().hides_input = true;
     assert!(console.asks_for_secret());
     add_line(&mut console, 2, "secret");
+    console.hide_line(2, "secret");
     console.mark_read_as_input(2, 1);
-    assert!(!console.asks_for_secret());
     assert_eq!(console.blocks[0].output.text(), "Password of root: \n");
 }
 

@@ -2,7 +2,6 @@
 
 use super::link_actions;
 use crate::browser::language::{current_language, fill};
-use crate::session::HOST;
 use crate::session::handle::Request;
 use crate::session::state::SessionState;
 use draw::{Entity, texts};
@@ -82,11 +81,7 @@ fn member_choices(member: &MemberView, state: &SessionState) -> Vec<Choice> {
         let api = if frame.profile.starts_with("3.3") { "ETCDCTL_API=3 " } else { "" };
         let line =
             format!("{api}etcdctl --endpoints={} put note via-{name}", member.client_endpoint);
-        choices.push(choice(
-            "write",
-            texts("Write a key here"),
-            Request::Run { host: HOST.into(), line },
-        ));
+        choices.push(choice("write", texts("Write a key here"), Request::run(line)));
     }
 
     choices.extend(match member.status {

@@ -3,7 +3,6 @@
 
 use super::ViewContext;
 use crate::browser::language::{current_language, fill, say};
-use crate::session::HOST;
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, use_report};
 use crate::session::query::AllFacts;
@@ -280,7 +279,7 @@ impl View<'_> {
             if event.detail() <= 1 {
                 point.set(None);
                 session.request(Request::Label(label.as_str().into()));
-                session.request(Request::Run { host: HOST.into(), line: command.clone() });
+                session.request(Request::run(command.clone()));
             }
         });
         html! {
@@ -546,7 +545,7 @@ fn render_seats(title: AttrValue, seats: &Seats, before: &Seats) -> Html {
 fn render_forecasts(props: &Props) -> Html {
     let row = |forecast: &Forecast| {
         let (class, outcome) = forecast.outcome.chip(&current_language());
-        let onclick = props.session.callback(Request::Insert(forecast.command.clone()));
+        let onclick = props.session.callback(Request::InsertCommand(forecast.command.clone()));
         html! {
             <li key={forecast.label.clone()} data-testid="forecast">
                 <button title={forecast.command.clone()} {onclick}>{ &forecast.label }</button>

@@ -1,9 +1,10 @@
 //! Builds the etcdctl commands that read and write Kubernetes' keys, bypassing the API server.
 
 use crate::session::HOST;
-use frame::command_line::{join, quote};
-use frame::kubernetes::EtcdClient;
-use frame::{Frame, Status};
+use crate::session::query::Query;
+use frame::command_line::join;
+use frame::kubernetes::{EtcdClient, KubeQuery, KubeReply};
+use frame::{Frame, FromLab, Status, ToLab};
 
 /// The machine of an API server, and `etcdctl` with that server's endpoints and certificates. One
 /// whose own member runs comes first.
@@ -18,21 +19,35 @@ pub(super) fn find_etcdctl(frame: &Frame, clients: &[EtcdClient]) -> (String, St
     let mut words = Vec::from_iter(is_old.then_some("ETCDCTL_API=3".to_string()));
     words.push("etcdctl".into());
     words.extend(client.filter(|it| !it.flags.is_empty()).map(|it| join(&it.flags)));
+    let has_endpoints = words.iter().any(|it| it.contains("--endpoints"));
+    if !has_endpoints && draw::members::exports_endpoints(frame) {
+        words.extend(running().next().map(|it| format!("--endpoints={}", it.client_endpoint)));
+    }
     (host.into(), words.join(" "))
 }
 
-/// If `is_binary`, `auger` encodes the text as protobuf.
-pub(super) fn put_line(etcdctl: &str, key: &str, text: &str, is_binary: bool) -> String {
-    // The heredoc delimiter must not occur as a line of the text.
-    let mut end = "END".to_string();
-    while text.lines().any(|line| line == end) {
-        end.push('_');
+/// See [`KubeQuery::CheckEdit`].
+pub(super) struct CheckEdit {
+    pub(super) yaml: String,
+    pub(super) is_protobuf: bool,
+}
+
+impl Query for CheckEdit {
+    type Report = Result<String, String>;
+
+    fn into_message(self, call: u64) -> ToLab {
+        let CheckEdit { yaml, is_protobuf } = self;
+        ToLab::Kubernetes {
+            call,
+            question: frame::encode(&KubeQuery::CheckEdit { yaml, is_protobuf }),
+        }
     }
-    let key = quote(key);
-    let text = text.trim_end();
-    if is_binary {
-        format!("auger encode <<'{end}' | {etcdctl} put {key}\n{text}\n{end}")
-    } else {
-        format!("{etcdctl} put {key} <<'{end}'\n{text}\n{end}")
+
+    fn decode(reply: FromLab) -> Option<Self::Report> {
+        let FromLab::Kubernetes { told, .. } = reply else { return None };
+        told.iter().find_map(|reply| match frame::decode(reply) {
+            Ok(KubeReply::Edit(checked)) => Some(checked),
+            _ => None,
+        })
     }
 }

@@ -133,11 +133,13 @@ fn a_late_value_is_not_shown_for_another_key() {
 
 #[test]
 fn an_edited_object_is_put_with_a_shell_command() {
-    let plain = etcdctl::put_line("etcdctl", "/registry/a", "{\"kind\":\"A\"}\n", false);
+    use frame::command_line::{is_edited_value, put_edited_value};
+    let plain = put_edited_value("etcdctl", "/registry/a", "{\"kind\":\"A\"}\n", false);
     assert_eq!(plain, "etcdctl put /registry/a <<'END'\n{\"kind\":\"A\"}\nEND");
-    let line = etcdctl::put_line("etcdctl", "/registry/it's", "a: |\n  b\nEND\n", true);
-    let head = r"auger encode <<'END_' | etcdctl put '/registry/it'\''s'";
+    let line = put_edited_value("etcdctl", "/registry/it's", "a: |\n  b\nEND\n", true);
+    let head = r"auger encode <<'END_' > /tmp/edited.pb && etcdctl put '/registry/it'\''s' < /tmp/edited.pb";
     assert_eq!(line, format!("{head}\na: |\n  b\nEND\nEND_"));
+    assert!(is_edited_value(&plain) && is_edited_value(&line));
 }
 
 #[test]

@@ -15,4 +15,4 @@ pub use corrupt::corrupt;
 pub use inspect::{FileHash, Schema, hash_kv, live_keys};
 pub use migrate::{Migrated, migrate};
 pub use replay::{database_at, missing_revisions};
-pub use restore::{Restore, Restored, restore, snapshot_db, without_checksum};
+pub use restore::{Restore, Restored, disable_auth, restore, snapshot_db, without_checksum};

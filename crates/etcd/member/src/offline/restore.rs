@@ -102,6 +102,21 @@ pub fn without_checksum(file: &Bytes) -> Bytes {
     file.slice(..file.len() - sum_bytes)
 }
 
+/// A snapshot or a database with authentication disabled, and with a checksum if it had one.
+///
+/// # Errors
+/// The file is not a database, or does not match its checksum.
+#[cold]
+pub fn disable_auth(file: &Bytes) -> Result<Vec<u8>, String> {
+    let has_checksum = without_checksum(file).len() < file.len();
+    let mut changed = Vec::from(files::with_auth_disabled(&snapshot_db(file, !has_checksum)?)?);
+    if has_checksum {
+        let checksum = Sha256::digest(&changed);
+        changed.extend_from_slice(&checksum);
+    }
+    Ok(changed)
+}
+
 /// The database in a saved snapshot.
 ///
 /// # Errors

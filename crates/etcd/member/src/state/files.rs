@@ -110,6 +110,15 @@ pub(crate) fn with_corrupt_value(file: &Bytes) -> Option<Bytes> {
     write(buckets, db.size_bytes()).ok()
 }
 
+/// The file with authentication disabled. Its users and roles stay.
+pub(crate) fn with_auth_disabled(file: &Bytes) -> Result<Bytes, String> {
+    let db = open_as_tool(file)?;
+    let mut buckets = all_buckets(&db)?;
+    let pairs = buckets.get_mut(&b"auth"[..]).into_iter().flatten();
+    pairs.filter(|(key, _)| key[..] == *b"authEnabled").for_each(|(_, value)| *value = vec![0]);
+    write(buckets, db.size_bytes())
+}
+
 /// The file without its free pages.
 ///
 /// # Errors

@@ -424,7 +424,9 @@ async fn auth_headers(context: &Context, server: &Server) -> Outcome<Vec<Header>
         if !context.process.kernel.is_terminal() {
             return Err("error reading input for Password".into());
         }
+        context.process.kernel.set_echo(false);
         let line = context.process.stdin().read_line().await.unwrap_or_default().0;
+        context.process.kernel.set_echo(true);
         password = String::from_utf8_lossy(&line).trim().to_string();
     }
     let pair = golang::base64::encode_padded(format!("{name}:{password}").as_bytes());

@@ -141,6 +141,7 @@ const LAB_COMMANDS: &[(&str, &str)] = &[
     ("lose", texts("replace a machine with an empty one: controller-0")),
     ("answer", texts("answer a question of a lesson")),
     ("download", texts("save a file to your computer")),
+    ("disable-auth", texts("disable authentication in a snapshot")),
     ("wait", texts("wait until a member is healthy")),
     ("settle", texts("wait until all running members are healthy")),
     ("status", texts("show members, partitions and the time")),
@@ -172,7 +173,9 @@ pub(super) fn complete_lab(
             add_members(&mut offers, state, key_reply);
             return Some(offers);
         }
-        ["download", ..] => return Some(complete_path(typed, state, EntryFilter::Files)),
+        ["download", ..] | ["disable-auth"] => {
+            return Some(complete_path(typed, state, EntryFilter::Files));
+        }
         ["disk", _] => &["slow", "full", "rot", "heal"],
         ["why"] => &["leader", "member", "key", "entry", "alarm", "kubernetes"],
         ["speed"] => &["0.05", "1", "max", "auto"],
@@ -280,8 +283,9 @@ mod tests {
 
     #[test]
     fn every_offered_lab_command_exists() {
-        for (verb, _) in
-            LAB_COMMANDS.iter().filter(|(verb, _)| !["help", "answer", "download"].contains(verb))
+        for (verb, _) in LAB_COMMANDS
+            .iter()
+            .filter(|(verb, _)| !["help", "answer", "download", "disable-auth"].contains(verb))
         {
             let answer = session_input::parse_lab_words(&[verb.to_string()]);
             let unknown = answer.is_err_and(|text| text.starts_with("unknown command"));

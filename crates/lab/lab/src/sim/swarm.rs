@@ -121,7 +121,8 @@ impl SwarmConfig {
     }
 
     pub(crate) fn start_session(&self) -> InProcess {
-        let (world, flags) = (self.world.clone(), self.flags.clone());
+        let world = self.world.clone();
+        let flags = self.flags.clone();
         let lab =
             Lab::with_hosts(LabConfig { world, flags, ..LabConfig::new(self.session.clone()) });
         let mut lab = lab.expect("simulated sessions have good options");

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use session_input::{
-    Action, ProcessAction, SessionInput, SessionLog, SessionOptions, parse_lab_words,
-};
+use session_input::{Action, ProcessAction, SessionLog, SessionOptions, parse_lab_words};
 
 use super::{Command, Draft, Step, is_hidden};
 use crate::script::{Entry, demonstration_entries};
@@ -33,10 +31,6 @@ impl Draft {
     /// Adds a step for each new command, and updates those that have ended since. The draft must
     /// [follow](Draft::follows) the session.
     pub fn record(&mut self, log: &SessionLog) {
-        let uploads = Vec::from_iter(log.inputs.iter().filter_map(|input| match &input.what {
-            SessionInput::Upload { name, .. } => Some(name.as_str()),
-            _ => None,
-        }));
         let mut cuts = BTreeSet::new();
         let mut hidden = Vec::new();
 
@@ -47,12 +41,7 @@ impl Draft {
             }
             let action = parse_action(&entry.text);
             let command = to_command(&entry, action.as_ref(), &mut cuts);
-            // An editor saves the whole file, and uploads may hold secrets.
-            let has_upload = entry.has_saves && uploads.iter().any(|it| entry.text.contains(it));
-            if has_upload
-                || command.first_line().is_empty()
-                || action.is_some_and(|it| it.is_about_time())
-            {
+            if command.first_line().is_empty() || action.is_some_and(|it| it.is_about_time()) {
                 continue;
             }
 

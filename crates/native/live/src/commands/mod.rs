@@ -60,7 +60,7 @@ async fn run_words(driver: &Handle, words: Vec<String>) -> Output {
         "faults" => return Ok(crate::ctl::USAGE.into()),
         "profile" if words.len() > 1 => return Err(NEEDS_RESTART.into()),
         "profile" => return now(show_profile, arguments).await,
-        verb @ ("answer" | "download") => {
+        verb @ ("answer" | "download" | "disable-auth") => {
             return Err(format!("{verb} works only in the page's terminal"));
         }
         "settle" | "wait" => {

@@ -283,8 +283,7 @@ pub(crate) static BUILTINS: &[Builtin] = &[
                 value('N', ""),
                 value('p', ""),
                 flag('r', ""),
-                // The shell does not echo input.
-                flag('s', "").ignored(),
+                flag('s', ""),
                 value('t', ""),
                 value('u', ""),
             ])

@@ -104,6 +104,10 @@ pub(super) async fn read(shell: &mut Shell, call: Invocation, io: &Io) -> RunRes
     if let Some(prompt) = call.option_value('p').filter(|_| stdin.is_terminal()) {
         let _ = io.write(2, &decode_lossless(&prompt)).await;
     }
+    let is_silent = call.has_flag('s') && stdin.is_terminal();
+    if is_silent {
+        shell.kernel.set_echo(false);
+    }
     let line = RefCell::new(Vec::new());
     let status = {
         let mut reading = pin!(settings.read_line(&shell.proc, &stdin, &line));
@@ -119,6 +123,9 @@ pub(super) async fn read(shell: &mut Shell, call: Invocation, io: &Io) -> RunRes
         })
         .await
     };
+    if is_silent {
+        shell.kernel.set_echo(true);
+    }
     let line = line.into_inner();
     if let Err(error) = limits::STRING.check(line.len()) {
         return Err(shell.report_over_limit(format!("read: {error}"), io).await);

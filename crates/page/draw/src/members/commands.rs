@@ -33,6 +33,11 @@ pub fn has_etcd_service(machine: &str, frame: &Frame) -> bool {
     hosts.flat_map(|host| &host.services).any(|(unit, _)| unit == "etcd.service")
 }
 
+/// Whether a command without `--endpoints` may go elsewhere than to the default endpoint.
+pub fn exports_endpoints(frame: &Frame) -> bool {
+    frame.hosts.iter().flat_map(|host| &host.etcdctl_env).any(|it| it.0 == "ETCDCTL_ENDPOINTS")
+}
+
 /// The line that runs etcdctl against one member, with the flags that its site needs.
 pub fn etcdctl_for(
     frame: &Frame,
@@ -90,7 +95,9 @@ impl Context<'_> {
             return command;
         };
         match self.site() {
-            Site::Playground if endpoint == DEFAULT_ENDPOINT => command,
+            Site::Playground if endpoint == DEFAULT_ENDPOINT && !exports_endpoints(self.frame) => {
+                command
+            }
             Site::Playground => format!("{command} --endpoints={endpoint}"),
             Site::Kubeadm => format!("{command} --endpoints=https://{endpoint}{KUBEADM_FLAGS}"),
             // A flag would conflict with the variable that scenes export.

@@ -14,7 +14,7 @@ use crate::cluster::{Cluster, ConfigRole, clusters, match_index};
 use crate::geometry::Point;
 use crate::member::{Appearance, draw_portrait, peer_name};
 use crate::{Headline, Item, Language, format_id, texts};
-pub use commands::{etcdctl_for, has_etcd_service};
+pub use commands::{etcdctl_for, exports_endpoints, has_etcd_service};
 pub use entry::{ChangeEntry, EntryCopy, EntryStep};
 pub use forecasts::{Change, Forecast, Outcome, Seat, Seats};
 pub use journey::{Journey, JourneyStep, Progress};

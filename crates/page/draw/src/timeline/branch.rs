@@ -49,6 +49,10 @@ pub fn title(name: &str, log: &SessionLog, first: u32) -> String {
 /// The command line of an input that the user entered.
 pub fn visible_command(input: &SessionInput) -> Option<String> {
     match input {
+        // The value may come from an upload.
+        SessionInput::Exec { line, .. } if frame::command_line::is_edited_value(line) => {
+            line.lines().next().map(String::from)
+        }
         SessionInput::Act(_) | SessionInput::Exec { .. } | SessionInput::Intervention(_) => {
             input.command().filter(|line| !line.trim().is_empty())
         }

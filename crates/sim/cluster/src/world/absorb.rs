@@ -385,6 +385,8 @@ impl World {
             | HostOutput::Done { .. }
             | HostOutput::Unfinished { .. }
             | HostOutput::Taken { .. }
+            | HostOutput::Echo { .. }
+            | HostOutput::HiddenLine { .. }
             | HostOutput::Edit { .. }
             | HostOutput::Editor { .. }
             | HostOutput::Download { .. }

@@ -234,7 +234,7 @@ fn render_file_prompt(controller: &ControllerHandle, error: Option<(&File, Strin
             </p>
             { render_file_button(controller, say("Choose a file"), Some("primary")) }
             <p class="hint">
-                { say("The file stays in this browser tab. It is not uploaded, saved or put into links.") }
+                { say("The file stays in this browser, and is saved there only if you start it as a cluster.") }
             </p>
             <p class="hint">
                 { render_code_spans(&say("To take a snapshot, run `etcdctl snapshot save backup.db`.")) }
@@ -278,6 +278,7 @@ fn render_toolbar(
     // A cluster is restored from the chosen file itself, so that must not be an archive.
     let is_archive = summary.file_bytes != file.size() as u64;
     let on_start = {
+        let has_auth = summary.auth.enabled;
         let release = etcd_release(summary).unwrap_or_default().to_string();
         let controller = controller.clone();
         let file = file.clone();
@@ -287,6 +288,7 @@ fn render_toolbar(
                 controller.clone(),
                 file.clone(),
                 release.clone(),
+                has_auth,
                 inspection.clone(),
             ))
         }
@@ -344,6 +346,7 @@ async fn start_cluster(
     controller: ControllerHandle,
     file: File,
     release: String,
+    has_auth: bool,
     inspection: SnapshotController,
 ) {
     let Ok(buffer) = file.array_buffer().await else {
@@ -352,7 +355,7 @@ async fn start_cluster(
     };
     let content = Bytes::from(Uint8Array::new(&buffer).to_vec());
     controller.dispatch(PageEvent::Open(Dialog::None));
-    start_from_snapshot(&controller, file.name(), content, &release);
+    start_from_snapshot(&controller, file.name(), content, &release, has_auth);
 }
 
 /// Beside the keys, only the first problem is shown.

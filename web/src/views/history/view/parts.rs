@@ -142,7 +142,7 @@ pub(super) fn render_version_details(
                 class="command"
                 title={say("Insert into the terminal")}
                 data-testid="history-command"
-                onclick={session.callback(Request::Insert(command.clone()))}
+                onclick={session.callback(Request::InsertCommand(command.clone()))}
             >
                 <code translate="no">{ command.clone() }</code>
             </button>

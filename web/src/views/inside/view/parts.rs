@@ -1,7 +1,6 @@
 //! The boxes of the Inside view. Pointing at a heading, a label or a button explains it.
 
 use crate::browser::language::{current_language, say};
-use crate::session::HOST;
 use crate::session::handle::{Request, SessionHandle};
 use draw::inside::{Bar, KeyRow, Maintenance, Panel, Part, Picture, Report, Row, Tone, Topic};
 use draw::{Caption, Language};
@@ -187,7 +186,7 @@ impl Parts<'_> {
             drop(state);
             point.set(None);
             let line = line.unwrap_or_else(|| format!("etcdctl {arguments}"));
-            session.request(Request::Run { host: HOST.into(), line });
+            session.request(Request::run(line));
         });
         self.render_button(Pointed::Action(action), "", Some(testid), text, Some(run))
     }

@@ -15,7 +15,7 @@ mod value_inspector;
 mod write_log;
 mod yaml;
 
-use super::etcdctl::{find_etcdctl, put_line};
+use super::etcdctl::{CheckEdit, find_etcdctl};
 use super::{Registry, SelectedValue, newest_revision};
 use crate::browser::language::{current_language, say};
 use crate::browser::now_ms;
@@ -30,6 +30,7 @@ use draw::registry::KeyPicture;
 use draw::registry::causes::Command;
 use draw::registry::explorer::{Action, Explorer, Node};
 use draw::registry::writes::writer_label;
+use frame::command_line::put_edited_value;
 pub(crate) use squares::SquareLayer;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -114,15 +115,30 @@ impl RegistryController {
         })
     }
 
-    /// A callback that runs a line. `line` gets `etcdctl` with the flags that reach this cluster.
-    fn run_callback<E>(&self, line: impl Fn(&str, E) -> String + 'static) -> Callback<E> {
+    /// Runs a line. `line` gets `etcdctl` with the flags that reach this cluster.
+    fn run(&self, line: impl Fn(&str) -> String, on_end: Option<Callback<(i32, String)>>) {
+        let frame = Rc::clone(&self.session.state().frame);
+        let (host, etcdctl) = find_etcdctl(&frame, &self.registry.borrow().server.etcd_clients);
+        self.session.request(Request::Run { host, line: line(&etcdctl), on_end });
+    }
+
+    /// Writes an edited object to its key, unless it cannot be encoded.
+    fn put(&self, key: String, Edit { yaml, is_protobuf, on_end }: Edit) {
         let panel = self.clone();
-        Callback::from(move |event| {
-            let frame = Rc::clone(&panel.session.state().frame);
-            let (host, etcdctl) =
-                find_etcdctl(&frame, &panel.registry.borrow().server.etcd_clients);
-            panel.session.request(Request::Run { host, line: line(&etcdctl, event) });
-        })
+        self.session.ask(CheckEdit { yaml, is_protobuf }, move |checked| match checked {
+            Ok(text) => {
+                let to_result = |(code, output): (i32, String)| {
+                    if code == 0 {
+                        Ok(())
+                    } else {
+                        Err(output.lines().last().unwrap_or_default().into())
+                    }
+                };
+                let line = |etcdctl: &str| put_edited_value(etcdctl, &key, &text, is_protobuf);
+                panel.run(line, Some(on_end.reform(to_result)));
+            }
+            Err(error) => on_end.emit(Err(error)),
+        });
     }
 
     fn tick(&self) {
@@ -218,7 +234,10 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
         steps: follow::render_steps(&registry, &panel, &player),
         player: follow::render_controls(&player),
         followed,
-        on_run: panel.run_callback(|etcdctl, arguments| format!("{etcdctl} {arguments}")),
+        on_run: Callback::from({
+            let panel = panel.clone();
+            move |arguments: String| panel.run(|etcdctl| format!("{etcdctl} {arguments}"), None)
+        }),
     };
     let session = props.session.clone();
     html! {
@@ -246,9 +265,10 @@ fn render_inspector(key: Vec<u8>, registry: &Registry, panel: &RegistryControlle
         SelectedValue::Loaded(loaded) => registry.versions_of(&name, loaded.0.mod_revision),
         _ => None,
     };
-    let on_put = panel.run_callback({
+    let on_put = Callback::from({
+        let panel = panel.clone();
         let name = name.clone();
-        move |etcdctl, edit: Edit| put_line(etcdctl, &name, &edit.yaml, edit.is_protobuf)
+        move |edit| panel.put(name.clone(), edit)
     });
     html! {
         <ValueInspector

@@ -38,6 +38,8 @@ const TABS: [(Tab, &str, &str); 3] = [
 pub(crate) struct Edit {
     pub(crate) yaml: String,
     pub(crate) is_protobuf: bool,
+    /// Gets the error if the key was not written.
+    pub(crate) on_end: Callback<Result<(), String>>,
 }
 
 #[derive(Properties, PartialEq)]
@@ -71,6 +73,7 @@ pub(crate) struct Props {
 pub(crate) fn ValueInspector(props: &Props) -> Html {
     let chosen = use_state_eq(|| None);
     let is_editing = use_state_eq(|| false);
+    let put_error = use_state_eq(|| None);
     let field = use_node_ref();
     let loaded = match &props.value {
         SelectedValue::Loaded(loaded) => Some(Rc::clone(loaded)),
@@ -103,7 +106,9 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
     let show = |tab: Tab, edits: bool| {
         let chosen = chosen.setter();
         let is_editing = is_editing.setter();
+        let put_error = put_error.setter();
         Callback::from(move |_: MouseEvent| {
+            put_error.set(None);
             chosen.set(Some(tab));
             is_editing.set(edits);
         })
@@ -125,15 +130,19 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
     let put = {
         let field = field.clone();
         let on_put = props.on_put.clone();
-        let close = show(Tab::Yaml, false);
+        let is_editing = is_editing.setter();
+        let put_error = put_error.setter();
+        let on_end = Callback::from(move |result: Result<(), String>| {
+            is_editing.set(result.is_err());
+            put_error.set(result.err());
+        });
         let is_protobuf = loaded
             .as_ref()
             .is_some_and(|it| detect_encoding(&it.0.value, &it.1) == Encoding::Protobuf);
-        Callback::from(move |event| {
+        Callback::from(move |_| {
             if let (Some(field), Some(on_put)) = (field.cast::<HtmlTextAreaElement>(), &on_put) {
-                on_put.emit(Edit { yaml: field.value(), is_protobuf });
+                on_put.emit(Edit { yaml: field.value(), is_protobuf, on_end: on_end.clone() });
             }
-            close.emit(event);
         })
     };
     let status = match &props.value {
@@ -187,6 +196,11 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
                     aria-label={say("The object as YAML")}
                     data-testid="letter-text"
                 />
+                if let Some(error) = &*put_error {
+                    <p class="callout warn" role="alert" data-testid="letter-error">
+                        { fill("The key was not written: {0}", &[error]) }
+                    </p>
+                }
                 <div class="value-buttons">
                     <p class="hint">{ say("This bypasses the API server and all its checks.") }</p>
                     <button class="primary" data-testid="letter-put" onclick={put}>

@@ -81,4 +81,6 @@ pub struct DecodedObject {
     pub is_secret: bool,
     /// The object as YAML for `kubectl apply`; empty if the value is not a Kubernetes object.
     pub manifest: String,
+    /// The value has fields that could not be decoded, which the YAML has only in a comment.
+    pub is_incomplete: bool,
 }

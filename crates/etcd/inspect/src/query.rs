@@ -32,7 +32,7 @@ pub struct KeyDigest {
     pub is_deleted: bool,
     pub value_bytes: u64,
     /// The first 8 bytes of the value's SHA-256, as a big-endian number.
-    pub value_hash: u64,
+    pub value_hash: Option<u64>,
 }
 
 /// Keys in the order of their bytes.
@@ -84,20 +84,24 @@ impl<S: Source> Database<S> {
         Ok(listing)
     }
 
-    /// All keys, including the deleted ones, in the order of their bytes.
+    /// All keys, including the deleted ones, in the order of their bytes. `may_hash` gets a key and
+    /// its value, and decides whether the digest has a hash.
     ///
     /// # Errors
     /// The source fails.
-    pub fn digest_keys(&mut self) -> Result<Vec<KeyDigest>, OpenError> {
+    pub fn digest_keys(
+        &mut self,
+        may_hash: impl Fn(&[u8], &[u8]) -> bool,
+    ) -> Result<Vec<KeyDigest>, OpenError> {
         let mut digests = Vec::new();
         self.visit_newest((0..self.index.key_count).collect(), |_, _, record| {
-            let hash = Sha256::digest(record.value);
+            let hash = may_hash(record.key, record.value).then(|| Sha256::digest(record.value));
             digests.push(KeyDigest {
                 key: record.key.into(),
                 mod_revision: record.revision.0,
                 is_deleted: record.is_tombstone,
                 value_bytes: record.value.len() as u64,
-                value_hash: u64::from_be_bytes(std::array::from_fn(|at| hash[at])),
+                value_hash: hash.map(|it| u64::from_be_bytes(std::array::from_fn(|at| it[at]))),
             });
         })?;
         digests.sort_unstable_by(|a, b| a.key.cmp(&b.key));

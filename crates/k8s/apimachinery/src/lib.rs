@@ -16,6 +16,7 @@ pub mod net;
 pub mod patch;
 pub mod pod_fields;
 pub mod protobuf;
+pub mod recovery;
 mod resource_ext;
 pub mod resources;
 pub mod selector;

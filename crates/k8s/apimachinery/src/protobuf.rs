@@ -13,10 +13,12 @@ mod encode;
 mod envelope;
 mod event;
 mod json;
+mod undecoded;
 mod wire;
 
 pub use envelope::object_range;
 pub use event::convert_event;
+pub use undecoded::UndecodedField;
 
 use golang::base64::decode_padded;
 use serde_json::Value;
@@ -68,6 +70,25 @@ pub fn decode(bytes: &[u8]) -> Result<Value, String> {
         None if bytes.trim_ascii_start().starts_with(b"{") => decode_json(bytes),
         None => Err(unknown_format_error(bytes)),
     }
+}
+
+/// Like [`decode()`], but keeps the unknown fields of JSON, and lists those of protobuf.
+pub(crate) fn decode_whole(bytes: &[u8]) -> Result<(Value, Vec<UndecodedField>), String> {
+    let typed = decode(bytes)?;
+    if bytes.starts_with(PREFIX) {
+        let undecoded = kind_of(&typed).map(|kind| undecoded::undecoded_fields(kind, bytes));
+        return Ok((typed, undecoded.unwrap_or_default()));
+    }
+    let stored = json::parse(bytes)?;
+    let Some(kind) = kind_of(&stored).or(kind_of(&typed)) else { return Ok((stored, Vec::new())) };
+    let object = if kinds::unknown_fields(kind, &stored).is_empty() {
+        typed
+    } else if is_crd(kind) {
+        crd::to_served_layout(stored)
+    } else {
+        stored
+    };
+    Ok((object, Vec::new()))
 }
 
 /// Like [`decode()`] for a custom resource, which is always JSON.

@@ -5,6 +5,7 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 
 use apimachinery::protobuf::{self, convert_event, decode, decode_custom, encode};
+use apimachinery::recovery::Recovered;
 use apimachinery::yaml;
 use golang::base64::decode_padded;
 use proptest::prelude::*;
@@ -168,4 +169,14 @@ fn the_real_auger_reads_and_writes_the_same() {
         compared += 1;
     }
     assert!(compared >= 90, "only {compared} values were compared");
+}
+
+#[test]
+fn a_real_value_is_recovered_without_undecoded_fields() {
+    for (key, value) in parse_rows(&test_support::read_recording(RECORDED)) {
+        if let Ok(object) = decode(&value) {
+            let whole = Recovered { object, undecoded: Vec::new() };
+            assert_eq!(Recovered::decode(&value), Ok(whole), "{key}");
+        }
+    }
 }

@@ -8,8 +8,8 @@ use std::io::{IsTerminal, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Error, Result, bail};
-use apimachinery::{protobuf, yaml};
-use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
+use apimachinery::recovery::{ENCRYPTED_PREFIX, Recovered, is_secret};
+use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, value_parser};
 use draw::wording::{ellipsise, format_bytes};
 use draw::{Language, snapshot};
 use inspect::{Database, KeyDigest, MemoryFile, Source, UNPACKED_BYTES_MAX};
@@ -20,8 +20,10 @@ use crate::output::{Progress, errln, out, outln, write_stdout};
 
 /// The file name that stands for standard input.
 const STDIN: &str = "-";
-/// Exit status for a damaged file, whose readable part has been summarised.
-const STATUS_DAMAGED: u8 = 1;
+/// Exit status for a damaged file or a partly decoded object, whose readable part has been printed.
+const STATUS_INCOMPLETE: u8 = 1;
+/// A shorter value may be a password or a PIN, which can be found by hashing guesses.
+const HASHED_BYTES_MIN: usize = 128;
 /// The rows of each list, and the longest key, in the text output. JSON has them all.
 const ROWS_MAX: usize = 10;
 const KEY_CHARS_MAX: usize = 200;
@@ -29,12 +31,15 @@ const KEY_CHARS_MAX: usize = 200;
 const BATCH_LINES: usize = 1000;
 
 const EXAMPLES: &str = "\
-It reads files of etcd 3.3 to 3.7 and never changes them. Only --value prints a value.
+It reads files of etcd 3.3 to 3.7 and never changes them. Only --value prints a value,
+and a Secret only with --reveal.
 The database can be in a gzip, zip or tar archive. An archive or a pipe is limited to 1 GiB unpacked.
-The exit status is 0 for an intact file, 1 for a damaged one, and 2 if there is no database or value.
+The exit status is 0 for an intact file, 1 for a damaged one or incomplete YAML, and 2 if there is no
+database or value to print.
 
 --keys prints these columns, separated by tabs: the key, 'live' or 'deleted', the revision of its
-last change, the size of its value, and the start of the value's SHA-256.
+last change, the size of its value, and the start of the value's SHA-256. Without --reveal, Secrets
+and values of less than 128 bytes have no hash, because they could be guessed from it.
 
 Examples:
   etcd-lab inspect backup.db
@@ -64,6 +69,11 @@ pub(crate) fn command() -> Command {
         .arg(flag("keys", "List all keys, including deleted ones").conflicts_with("json"))
         .arg(value.value_parser(value_parser!(OsString)).conflicts_with_all(["json", "keys"]))
         .args(value_options.map(|it| it.requires("value").conflicts_with_all(["json", "keys"])))
+        .arg(
+            flag("reveal", "Print Secrets with --value, and all hashes with --keys")
+                .requires("data"),
+        )
+        .group(ArgGroup::new("data").args(["keys", "value"]))
         .after_help(EXAMPLES)
 }
 
@@ -82,11 +92,27 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
             errln!("etcd-lab inspect: {}: {problem}", name());
         }
     }
+    let reveals = matches.get_flag("reveal");
+    let mut is_complete = summary.problems.is_empty();
     if let Some(key) = key {
         let key = Name::unescape(key.as_encoded_bytes());
-        print_value(&extract_value(&mut database, &key, matches).with_context(name)?)?;
+        let value = extract_value(&mut database, &key, matches).with_context(name)?;
+        let is_masked = !reveals && is_secret(&key.0, &value);
+        if matches.get_flag("yaml") {
+            let recovered = recover_object(&key, &value, is_masked).with_context(name)?;
+            is_complete &= recovered.undecoded.is_empty();
+            print_value(recovered.to_yaml().as_bytes())?;
+        } else if is_masked {
+            // Any stand-in for the bytes could be put back into etcd by mistake.
+            bail!("'{key}' is a Secret. Add --reveal to print it, or --yaml to see it masked.");
+        } else {
+            print_value(&value)?;
+        }
     } else if matches.get_flag("keys") {
-        let keys = database.digest_keys().map_err(describe_failure).with_context(name)?;
+        let may_hash = |key: &[u8], value: &[u8]| {
+            reveals || value.len() >= HASHED_BYTES_MIN && !is_secret(key, value)
+        };
+        let keys = database.digest_keys(may_hash).map_err(describe_failure).with_context(name)?;
         for batch in keys.chunks(BATCH_LINES) {
             write_stdout(batch.iter().map(format_key).collect::<String>().as_bytes())?;
         }
@@ -95,7 +121,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     } else {
         out!("{}", format_text(&summary))?
     }
-    Ok(if summary.problems.is_empty() { 0 } else { STATUS_DAMAGED })
+    Ok(if is_complete { 0 } else { STATUS_INCOMPLETE })
 }
 
 fn describe_failure(failure: OpenError) -> Error {
@@ -172,11 +198,12 @@ fn format_key(digest: &KeyDigest) -> String {
     if digest.is_deleted {
         format!("{key}\tdeleted\t{mod_revision}\t-\t-\n")
     } else {
-        format!("{key}\tlive\t{mod_revision}\t{value_bytes}\t{value_hash:016x}\n")
+        let hash = value_hash.map_or("-".into(), |it| format!("{it:016x}"));
+        format!("{key}\tlive\t{mod_revision}\t{value_bytes}\t{hash}\n")
     }
 }
 
-/// The output of `--value`. If the key has been deleted, a note on standard error says so.
+/// The value that `--value` names. If the key has been deleted, a note on standard error says so.
 fn extract_value(
     database: &mut Database<Input>,
     key: &Name,
@@ -200,17 +227,32 @@ fn extract_value(
             pair.mod_revision
         );
     }
-    if !matches.get_flag("yaml") {
-        return Ok(pair.value);
-    }
-    if pair.value.starts_with(b"k8s:enc:") {
+    Ok(pair.value)
+}
+
+/// The object for `--yaml`. Notes on standard error say what it lacks.
+fn recover_object(key: &Name, value: &[u8], is_masked: bool) -> Result<Recovered> {
+    if value.starts_with(ENCRYPTED_PREFIX) {
         bail!("'{key}' is encrypted at rest. Omit --yaml to get its bytes.");
     }
-    let object = protobuf::decode(&pair.value).or_else(|_| protobuf::decode_custom(&pair.value));
-    let object = object.ok().with_context(|| {
-        format!("'{key}' is not a Kubernetes object of a known kind. Omit --yaml to get its bytes.")
+    let advice = if is_masked { "Replace --yaml with --reveal" } else { "Omit --yaml" };
+    // The decoder's error may quote the value.
+    let mut recovered = Recovered::decode(value).ok().with_context(|| {
+        format!("'{key}' is not a Kubernetes object of a known kind. {advice} to get its bytes.")
     })?;
-    Ok(yaml::write(&object).into_bytes())
+    if is_masked {
+        recovered.mask();
+        errln!("etcd-lab inspect: '{key}' is a Secret, and is masked. --reveal prints its data.");
+    }
+    if !recovered.undecoded.is_empty() {
+        let paths = Vec::from_iter(recovered.undecoded.iter().map(|it| it.path.as_str()));
+        errln!(
+            "etcd-lab inspect: The YAML of '{key}' lacks unknown fields, which the lab cannot \
+             decode: {}. {advice} to get the complete bytes, which etcdctl put can restore.",
+            paths.join(", ")
+        );
+    }
+    Ok(recovered)
 }
 
 /// Writes the exact bytes, except to a terminal, which they could otherwise control.

@@ -37,8 +37,9 @@ fn keys_and_values_are_read_from_archives_and_standard_input() {
         etcdctl put gone '{"apiVersion":"x.io/v1","kind":"Oven"}'; etcdctl del gone
         etcdctl snapshot save s.db; tar czf s.tgz s.db"#;
     assert_eq!(lab(&["sh", "--copy-out", "s.tgz", "-c", script]).0, 0);
-    let keys = "a\\x09b\\x0a\tlive\t3\t5\t2cf24dba5fb0a30e\ngone\tdeleted\t5\t-\t-\n";
+    let keys = "a\\x09b\\x0a\tlive\t3\t5\t-\ngone\tdeleted\t5\t-\t-\n";
     assert_eq!(lab(&["inspect", "s.tgz", "--keys"]), (0, keys.into(), String::new()));
+    assert!(lab(&["inspect", "s.tgz", "--keys", "--reveal"]).1.contains("5\t2cf24dba5fb0a30e\n"));
     let archive = std::fs::File::open(dir.0.join("s.tgz")).unwrap();
     assert_eq!(run(etcd_lab(&["inspect", "-", "--keys"]).stdin(archive)).1, keys);
     assert!(lab(&["inspect", "s.tgz"]).1.contains("Compacted revision  never"));
@@ -56,4 +57,36 @@ fn keys_and_values_are_read_from_archives_and_standard_input() {
     ] {
         assert!(status == 2 && output.is_empty() && errors.contains(cause), "{errors}");
     }
+}
+
+#[test]
+fn a_secret_needs_reveal_and_incomplete_yaml_sets_the_exit_status() {
+    let dir = TempDir::new("inspect-secrets");
+    let lab = |args: &[&str]| run(etcd_lab(args).current_dir(&dir.0));
+    let script = r#"long=$(printf %0128d 0); etcdctl put long $long
+        etcdctl put /own/db '{"apiVersion":"v1","kind":"Secret","stringData":{"a":"tulip'$long'"}}'
+        etcdctl put /own/secrets/damaged tulip
+        printf 'k8s\000\n\017\n\002v1\022\tConfigMap\022\002x\001' | etcdctl put newer
+        etcdctl snapshot save s.db"#;
+    assert_eq!(lab(&["sh", "--copy-out", "s.db", "-c", script]).0, 0);
+    let keys = lab(&["inspect", "s.db", "--keys"]).1;
+    let hashed = Vec::from_iter(keys.lines().filter(|line| !line.ends_with("\t-")));
+    assert!(hashed.len() == 1 && hashed[0].starts_with("long\t"), "{keys}");
+
+    let value = |args: &[&str]| lab(&[&["inspect", "s.db", "--value"], args].concat());
+    for (args, expected) in [
+        (&["/own/db"][..], 2),
+        (&["/own/db", "--yaml"], 0),
+        (&["/own/secrets/damaged"], 2),
+        (&["/own/secrets/damaged", "--yaml"], 2),
+    ] {
+        let (status, output, errors) = value(args);
+        assert!(status == expected && errors.contains("--reveal"), "{args:?}: {errors}");
+        assert!(!(output + &errors).contains("tulip"), "{args:?}");
+    }
+    assert!(value(&["/own/db", "--yaml", "--reveal"]).1.contains("tulip"));
+    assert_eq!(value(&["/own/secrets/damaged", "--reveal"]), (0, "tulip".into(), String::new()));
+
+    let (status, yaml, errors) = value(&["newer", "--yaml"]);
+    assert!(status == 1 && yaml.contains("#15: eAE=") && errors.contains("#15"), "{yaml}{errors}");
 }

@@ -1,15 +1,13 @@
 //! Decodes a stored value for display and download, and masks Secrets.
 
-use apimachinery::{Value, protobuf, yaml};
+use apimachinery::recovery::{ENCRYPTED_PREFIX, Recovered, is_secret};
+use apimachinery::{Value, protobuf};
 use inspect::Pair;
 use inspect_report::messages::DecodedObject;
 use key_query::PairView;
 use key_query::{DecodedValue, ValueSegment};
 
-/// It is not valid base64, so the API server rejects a masked Secret instead of storing this.
-const MASK: &str = "<masked>";
-/// The start of a value that is encrypted at rest: `k8s:enc:PROVIDER:VERSION:KEY:`.
-const ENCRYPTED_PREFIX: &[u8] = b"k8s:enc:";
+/// Those of `k8s:enc:PROVIDER:VERSION:KEY:`.
 const ENCRYPTED_PREFIX_PARTS: usize = 5;
 
 /// The fields of `metadata` that the API server sets.
@@ -29,30 +27,25 @@ pub(crate) fn decode(key: &[u8], pair: Pair, reveals: bool) -> DecodedObject {
     let Pair { mut value, create_revision, mod_revision, version, lease, lease_ttl_s } = pair;
     let value_bytes = value.len() as u64;
     let (segments, parsed) = parse(key, &value);
-    let is_secret = !value.starts_with(ENCRYPTED_PREFIX)
-        && (contains(key, b"/secrets/")
-            || match &parsed {
-                Ok(object) => object["kind"] == "Secret",
-                // The kind in a protobuf envelope, in JSON and in YAML.
-                Err(_) => [&b"\x12\x06Secret"[..], b"\"kind\":\"Secret\"", b"kind: Secret"]
-                    .iter()
-                    .any(|kind| contains(&value, kind)),
-            });
+    let is_secret = is_secret(key, &value);
     let is_masked = is_secret && !reveals;
     let mut decoded = DecodedValue { segments, ..Default::default() };
     let mut manifest = String::new();
+    let is_incomplete = parsed.as_ref().is_ok_and(|it| !it.undecoded.is_empty());
     match parsed {
-        Ok(mut object) => {
+        Ok(mut recovered) => {
             if is_masked {
-                mask_secret(&mut object);
+                recovered.mask();
             }
-            manifest = yaml::write(&strip_server_fields(object.clone()));
-            if let Some(metadata) = object.get_mut("metadata").and_then(Value::as_object_mut) {
+            let object = strip_server_fields(recovered.object.clone());
+            manifest = Recovered { object, undecoded: recovered.undecoded.clone() }.to_yaml();
+            let metadata = recovered.object.get_mut("metadata");
+            if let Some(metadata) = metadata.and_then(Value::as_object_mut) {
                 // As in `kubectl get`, which would otherwise bury the object.
                 metadata.remove("managedFields");
                 metadata.insert("resourceVersion".into(), mod_revision.to_string().into());
             }
-            decoded.yaml = yaml::write(&object);
+            decoded.yaml = recovered.to_yaml();
         }
         // An error may quote the value.
         Err(_) if is_masked => {}
@@ -80,11 +73,11 @@ pub(crate) fn decode(key: &[u8], pair: Pair, reveals: bool) -> DecodedObject {
         value_bytes,
         below: 0,
     };
-    DecodedObject { pair, decoded, is_secret, manifest }
+    DecodedObject { pair, decoded, is_secret, manifest, is_incomplete }
 }
 
 /// The segments of a value, and its object. The error is empty unless an object was expected.
-fn parse(key: &[u8], value: &[u8]) -> (Vec<(ValueSegment, u32)>, Result<Value, String>) {
+fn parse(key: &[u8], value: &[u8]) -> (Vec<(ValueSegment, u32)>, Result<Recovered, String>) {
     let length = value.len() as u32;
     if value.starts_with(ENCRYPTED_PREFIX) {
         let parts = value.split_inclusive(|byte| *byte == b':').take(ENCRYPTED_PREFIX_PARTS);
@@ -94,12 +87,9 @@ fn parse(key: &[u8], value: &[u8]) -> (Vec<(ValueSegment, u32)>, Result<Value, S
             Err(String::new()),
         );
     }
-    let is_protobuf = value.starts_with(protobuf::PREFIX);
-    let parsed = protobuf::decode(value).or_else(|why| {
-        let custom = protobuf::decode_custom(value).ok().filter(|it| it["apiVersion"].is_string());
-        let is_expected = is_protobuf || key.starts_with(b"/registry/");
-        custom.ok_or(if is_expected { why } else { String::new() })
-    });
+    let is_expected = value.starts_with(protobuf::PREFIX) || key.starts_with(b"/registry/");
+    let parsed =
+        Recovered::decode(value).map_err(|it| if is_expected { it } else { String::new() });
     let pieces = match protobuf::object_range(value) {
         _ if parsed.is_err() => vec![(ValueSegment::Unknown, length)],
         Some(object) => vec![
@@ -110,28 +100,6 @@ fn parse(key: &[u8], value: &[u8]) -> (Vec<(ValueSegment, u32)>, Result<Value, S
         None => vec![(ValueSegment::Object, length)],
     };
     (pieces, parsed)
-}
-
-fn contains(bytes: &[u8], part: &[u8]) -> bool {
-    bytes.windows(part.len()).any(|window| window == part)
-}
-
-/// Masks everything but the type and identity. That includes all annotations, because kubectl and
-/// other tools copy the data into them.
-fn mask_secret(object: &mut Value) {
-    fn mask_all(value: &mut Value) {
-        match value {
-            Value::Object(fields) => fields.values_mut().for_each(|it| *it = MASK.into()),
-            _ => *value = MASK.into(),
-        }
-    }
-    for (name, value) in object.as_object_mut().into_iter().flatten() {
-        match name.as_str() {
-            "apiVersion" | "kind" | "type" | "immutable" => {}
-            "metadata" => value.get_mut("annotations").into_iter().for_each(mask_all),
-            _ => mask_all(value),
-        }
-    }
 }
 
 /// Removes what the cluster assigned, so that `kubectl apply` can create the object again.
@@ -166,6 +134,17 @@ mod tests {
 
     fn decoded(key: &str, value: &[u8], reveals: bool) -> DecodedObject {
         decode(key.as_bytes(), Pair { value: value.into(), ..Pair::default() }, reveals)
+    }
+
+    fn contains(bytes: &[u8], part: &[u8]) -> bool {
+        bytes.windows(part.len()).any(|window| window == part)
+    }
+
+    #[test]
+    fn a_download_names_the_fields_that_it_lacks() {
+        let value = b"k8s\0\x0a\x0f\x0a\x02v1\x12\x09ConfigMap\x12\x02\x78\x01";
+        let DecodedObject { manifest, is_incomplete, .. } = decoded("a", value, false);
+        assert!(is_incomplete && manifest.contains("#   #15: eAE=\n"), "{manifest}");
     }
 
     #[test]

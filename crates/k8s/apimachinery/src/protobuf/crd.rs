@@ -66,8 +66,17 @@ pub(super) fn from_stored(object: &Value) -> Result<Value, String> {
     if object["apiVersion"] == SERVED {
         return kinds::to_typed(served_kind(), object);
     }
-    let mut object = kinds::to_typed(stored_kind(), object)?;
-    if let Some(spec) = object["spec"].as_object_mut() {
+    kinds::into_typed(served_kind(), to_served_layout(kinds::to_typed(stored_kind(), object)?))
+}
+
+/// Moves the fields of either version to their places in the served one, and keeps unknown fields.
+pub(super) fn to_served_layout(mut object: Value) -> Value {
+    if object["apiVersion"] == SERVED {
+        return object;
+    }
+    object["apiVersion"] = SERVED.into();
+    if let Some(spec) = object.get_mut("spec").and_then(Value::as_object_mut) {
+        spec.remove("version");
         let mut versions = take_versions(spec);
         for (top_level, inside) in COMMON {
             if let Some(common) = spec.remove(top_level) {
@@ -91,7 +100,7 @@ pub(super) fn from_stored(object: &Value) -> Result<Value, String> {
             }
         }
     }
-    kinds::to_typed(served_kind(), &object)
+    object
 }
 
 fn take_versions(spec: &mut Map<String, Value>) -> Vec<Map<String, Value>> {

@@ -114,9 +114,9 @@ fn render_actions(
 ) -> Html {
     let is_masked = is_masked(object);
     let is_yaml = !object.manifest.is_empty();
-    let on_download = {
+    let on_download = |is_yaml: bool| {
         let object = Rc::clone(object);
-        move |_| {
+        move |_: MouseEvent| {
             let name = Node::key(&object.pair.key).name();
             let name = name.replace(|it: char| !it.is_alphanumeric() && !"-_.".contains(it), "_");
             if is_yaml {
@@ -143,6 +143,11 @@ fn render_actions(
     html! {
         <>
             <p class="snapshot-outdated" hidden={note.is_empty()}>{ &note }</p>
+            if object.is_incomplete {
+                <p class="snapshot-outdated" data-testid="snapshot-incomplete">
+                    { say("The YAML lacks fields that the lab cannot decode. Only the stored value is complete.") }
+                </p>
+            }
             <div class="verbs">
                 <button
                     hidden={is_masked && !is_yaml}
@@ -153,10 +158,15 @@ fn render_actions(
                         })
                     }
                     data-testid="snapshot-download"
-                    onclick={on_download}
+                    onclick={on_download(is_yaml)}
                 >
                     { download_text }
                 </button>
+                if object.is_incomplete && !is_masked {
+                    <button data-testid="snapshot-download-value" onclick={on_download(false)}>
+                        { say("Download value") }
+                    </button>
+                }
                 <button
                     hidden={!object.is_secret}
                     data-testid="snapshot-reveal"

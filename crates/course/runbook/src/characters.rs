@@ -1,6 +1,11 @@
 //! Finds and repairs the characters that editors, input methods and web pages put into commands.
 
+use regex_lite::Match;
+
 use crate::Warning;
+
+const QUOTES: &str = "‘’“”„«»";
+const DASHES: &str = "‐‑‒–—―−";
 
 /// The text with ASCII in place of full-width characters and unusual spaces, and without invisible
 /// characters. It is only for recognising commands.
@@ -16,9 +21,14 @@ fn to_half_width(c: char) -> char {
     }
 }
 
+/// Quoted text and comments.
+fn find_literals(line: &str) -> impl Iterator<Item = Match<'_>> {
+    regex!(r#""(\\.|[^"\\])*"?|'[^']*'?|\s#\s.*"#).find_iter(line)
+}
+
 /// Each character, and whether it is shell syntax and not quoted text or a comment.
 fn mark_syntax(line: &str) -> Vec<(char, bool)> {
-    let mut literals = regex!(r#""(\\.|[^"\\])*"?|'[^']*'?|\s#\s.*"#).find_iter(line).peekable();
+    let mut literals = find_literals(line).peekable();
     let mark = |(at, c)| {
         while literals.next_if(|it| it.end() <= at).is_some() {}
         (c, literals.peek().is_none_or(|it| it.start() > at))
@@ -53,9 +63,31 @@ pub(crate) fn repair(line: &str) -> (String, Option<Warning>) {
 
 /// Whether a character only looks like shell syntax. Chinese punctuation in a value does not count.
 pub(crate) fn has_typographic_syntax(line: &str) -> bool {
-    let is_typographic = |c: char| {
-        "‘’“”„«»‐‑‒–—―−".contains(c) || to_half_width(c) != c && !"，：（）！？".contains(c)
-    };
+    let is_typographic = |c| QUOTES.contains(c) || DASHES.contains(c) || is_full_width_syntax(c);
     !line.is_ascii()
         && mark_syntax(line).iter().any(|&(c, is_syntax)| is_syntax && is_typographic(c))
+}
+
+/// Whether a shell would read a copy of the line differently than a person does. Typographic
+/// characters inside a word, as in `O’Brien` or `2020–2021`, and quoted spaces are ordinary text.
+pub(crate) fn is_uncopyable(line: &str) -> bool {
+    let comment = find_literals(line).find(|it| !it.as_str().starts_with(['"', '\'']));
+    let marked = mark_syntax(&line[..comment.map_or(line.len(), |it| it.start())]);
+    let is_mangled = |(at, &(c, is_syntax)): (usize, &(char, bool))| {
+        let before = marked.get(at.wrapping_sub(1)).map_or(' ', |it| it.0);
+        let after = marked.get(at + 1).map_or(' ', |it| it.0);
+        let starts_word = " \t=(".contains(before) && after != ' ';
+        is_syntax
+            && (QUOTES.contains(c) && starts_word
+                || DASHES.contains(c) && (starts_word || before == '-')
+                || is_full_width_syntax(c) && (before.is_ascii() || after.is_ascii_graphic()))
+    };
+    let with_plain_quoted_spaces =
+        marked.iter().map(|&(c, is_syntax)| if c == '\u{a0}' && !is_syntax { ' ' } else { c });
+    marked.iter().enumerate().any(is_mangled)
+        || repair(&String::from_iter(with_plain_quoted_spaces)).1.is_some()
+}
+
+fn is_full_width_syntax(c: char) -> bool {
+    to_half_width(c) != c && !"，：（）！？".contains(c)
 }

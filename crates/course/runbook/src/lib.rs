@@ -29,19 +29,22 @@ mod compare;
 mod ids;
 mod lines;
 mod markdown;
+mod masks;
 mod options;
 mod parse;
 mod passwords;
 mod runner;
+mod samples;
 mod step;
 #[cfg(test)]
 mod tests;
 
 pub use classify::{Definitions, Skip, classify, patterns};
-pub use compare::matches_sample;
+pub use compare::{Comparison, shows_failure};
 pub use lines::{Line, Reason, Role, Warning, texts};
 pub use markdown::{Block, find_blocks};
 pub use options::{Machine, Options, OptionsError};
 pub use parse::{ParsedBlock, parse};
 pub use runner::{Effect, Input, Note, Runner};
+pub use samples::find_separate_sample;
 pub use step::{Step, StepKind};

@@ -86,6 +86,8 @@ pub struct Line {
     pub text: String,
     pub role: Role,
     pub warning: Option<Warning>,
+    /// A reader who copies the line does not get the command that it shows.
+    pub is_uncopyable: bool,
 }
 
 impl Serialize for Line {

@@ -62,11 +62,17 @@ impl Subject {
             r"(?m)(^|[;&(]|\b(sudo|do|ssh \S+))\s*(date|dd|df|du|free|ps|pgrep|pidof|ss|stat|time|uptime",
             r"|ls -\w*[ls]\w*|systemctl status)(\s|\)|$)|\scheck (perf|datascale)|sum .*\.db\b",
         ));
-        let has_reads = command.lines().any(|it| reads.is_match(it) && !it.contains("kubectl"));
+        let is_etcd = |line: &str| line.contains("etcdctl") || !line.contains("kubectl");
+        let has_reads = command.lines().any(|it| reads.is_match(it) && is_etcd(it));
         if has_reads {
-            let is_response = regex!(r"(-w|write-out|WRITE_OUT|-o|--output)[ =]?(json|fields)|curl");
+            let is_response =
+                regex!(r"(-w|write-out|WRITE_OUT|-o|--output)[ =]?(json|fields)|curl");
             let is_decoded = command.contains("base64");
-            if is_response.is_match(&command) && !is_decoded { Subject::Response } else { Subject::Data }
+            if is_response.is_match(&command) && !is_decoded {
+                Subject::Response
+            } else {
+                Subject::Data
+            }
         } else if regex!(r"\b(kubectl|crictl|kubeadm)\s").is_match(&command) {
             Subject::Kubernetes
         } else if measurement.is_match(&command) {
@@ -99,6 +105,9 @@ impl Masker<'_> {
             line = header.replace_all(&line, "$1$2*").into();
         }
         match self.subject {
+            Subject::Data if regex!(r"^/registry/\S+$").is_match(&line) => {
+                self.mask_tokens(&self.mask_kubernetes(&line))
+            }
             Subject::Data => self.mask_lock_key(line),
             Subject::Response => line,
             Subject::Cluster => self.mask_tokens(&mask_cluster(&line, self.command)),
@@ -120,7 +129,8 @@ impl Masker<'_> {
     fn mask_lock_key(&self, line: String) -> String {
         let Some(found) = regex!(r"^(\S+)/[0-9a-f]{14,16}$").captures(&line) else { return line };
         let mut words = self.command.split_whitespace().map(|it| it.trim_matches(['"', '\'']));
-        let is_key = words.any(|it| found[1].starts_with(it.trim_end_matches('/')) && !it.is_empty());
+        let is_key =
+            words.any(|it| found[1].starts_with(it.trim_end_matches('/')) && !it.is_empty());
         if is_key && !self.stored.contains(&line) { format!("{}/*", &found[1]) } else { line }
     }
 
@@ -149,7 +159,11 @@ impl Masker<'_> {
             // A manifest has no ages, but its data may have durations.
             let is_field = regex!(r#"^(- )?"?[\w./-]+"?: \S+$|^\S+$"#).is_match(line);
             let is_age = regex!(r"^ ?\d+[smhdy]").is_match(&found[0]);
-            if is_age && is_field { found[0].to_string() } else { MASK.into() }
+            match (is_age, is_field) {
+                (true, true) => found[0].to_string(),
+                (true, false) => MASK.into(),
+                (false, _) => self.mask_unless_stored(&found[0]),
+            }
         })
     }
 
@@ -187,16 +201,24 @@ fn mask_message(line: &str) -> String {
         (regex!(r"^(Git SHA|Go Version|Go OS/Arch): .*"), "$1"),
         (regex!(r"^(real|user|sys) \d+m[\d.,]+s$"), "$1"),
         (
-            regex!(r"^((?:etcd|grpc|process|go)_\w+_(?:total|bytes|seconds|sum|count|bucket|is_leader)(\{.*\})?) \S+$"),
+            regex!(
+                r"^((?:etcd|grpc|process|go)_\w+_(?:total|bytes|seconds|sum|count|bucket|is_leader)(\{.*\})?) \S+$"
+            ),
             "$1",
         ),
         // The rows of `member list` in both APIs.
-        (regex!(r"^[0-9a-f]{4,16}, started, [^,]+, \S+, \S+?(, \w+)?$"), "*, started, *$1"),
-        (regex!(r"^[0-9a-f]{4,16}, unstarted, , \S+, ?(, \w+)?$"), "*, unstarted, *$1"),
-        (regex!(r"^[0-9a-f]{4,16}: name=\S+ peerURLs=\S+ clientURLs=\S+( isLeader=\w+)?$"), "*: name=*"),
+        (regex!(r"^[0-9a-f]{4,16}, started, [\w-][^,]*,"), "*, started, *,"),
+        (regex!(r"^[0-9a-f]{4,16}, ((un)?started),"), "*, $1,"),
+        (regex!(r"^(\*, (?:un)?started, \*?,) \w+:\S+,(?: \w+:\S+?| ?)(, \w+)?$"), "$1 *, *$2"),
+        (
+            regex!(r"^[0-9a-f]{4,16}: name=\S+ peerURLs=\S+ clientURLs=\S+( isLeader=\w+)?$"),
+            "*: name=*",
+        ),
         // `endpoint status`: the version, whether it is a learner, and the errors remain.
         (
-            regex!(r"^\S+, [0-9a-f]{4,16}, (3\.\d)[^,]*, .*?(?:true|false), (true, |false, )?\d+, \d+(?:, \d+)?"),
+            regex!(
+                r"^\S+, [0-9a-f]{4,16}, (3\.\d)[^,]*, .*?(?:true|false), (true, |false, )?\d+, \d+(?:, \d+)?"
+            ),
             "*, $1, $2*",
         ),
         (regex!(r"^[0-9a-f]{1,8}, \d+, \d+, [\d.]+ [kMG]?B\b"), "*, *, *, *"),

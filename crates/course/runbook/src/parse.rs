@@ -9,10 +9,12 @@ use std::collections::BTreeSet;
 
 use bash::lang::{Continuation, ParsedInput, parse_partial};
 
-use crate::characters::{fold, has_typographic_syntax, repair};
+use crate::characters::{fold, has_typographic_syntax, is_uncopyable, repair};
 use crate::classify::{Prompts, is_etcd_command, logical_lines};
 use crate::step::{command_kind, is_help};
 use crate::{Definitions, Line, Reason, Role, Step, StepKind, Warning};
+
+pub(crate) use evidence::is_foreign_command;
 
 /// Each line that may end a command parses it again, so their number needs a limit. The lines of a
 /// here-document do not count.
@@ -95,13 +97,36 @@ impl<'t> Parser<'t> {
     }
 
     fn account(&mut self, role: Role, warning: Option<Warning>) {
-        self.block.lines.push(Line { text: self.raw[self.next()].into(), role, warning });
+        let text = self.raw[self.next()].into();
+        self.block.lines.push(Line { text, role, warning, is_uncopyable: false });
     }
 
     /// Accounts for a line that the shell reads as syntax.
     fn account_command(&mut self, text: &str) {
+        self.account_typed(Role::Command, text);
+    }
+
+    /// `text` is the repaired line without its prompt.
+    fn account_typed(&mut self, role: Role, text: &str) {
+        let at = self.next();
         let typographic = has_typographic_syntax(text).then_some(Warning::Typographic);
-        self.account(Role::Command, typographic.or(self.repairs[self.next()]));
+        self.account(role, typographic.or(self.repairs[at]));
+        // A reader does not copy the prompt, or the space after it.
+        let prompt = self.repaired[at].rfind(text).map_or("", |end| &self.repaired[at][..end]);
+        let skipped = if prompt.trim().is_empty() { 0 } else { prompt.chars().count() };
+        let line = &mut self.block.lines[at];
+        let copied = String::from_iter(line.text.chars().skip(skipped));
+        line.is_uncopyable = line.warning.is_some() && is_uncopyable(&copied);
+    }
+
+    /// Accounts for a line of a here-document or of quoted text. Non-breaking spaces cannot indent
+    /// YAML, or stand around the word that ends a here-document.
+    fn account_data(&mut self) {
+        let at = self.next();
+        let line = self.raw[at].trim_matches([' ', '\t']);
+        let is_uncopyable = line.starts_with('\u{a0}') || line.ends_with('\u{a0}');
+        self.account(Role::Command, is_uncopyable.then_some(Warning::InvisibleCharacter));
+        self.block.lines[at].is_uncopyable = is_uncopyable;
     }
 
     fn push_step(&mut self, kind: StepKind, line: usize, text: &str) {
@@ -245,7 +270,7 @@ impl<'t> Parser<'t> {
                 text.push('\n');
                 text.push_str(line);
                 if is_data {
-                    self.account(Role::Command, None)
+                    self.account_data()
                 } else {
                     self.account_command(line)
                 }
@@ -304,8 +329,11 @@ impl<'t> Parser<'t> {
             } else {
                 break;
             }
-            let is_typographic = role == Role::Input && has_typographic_syntax(line);
-            self.account(role, is_typographic.then_some(Warning::Typographic));
+            if role == Role::Input {
+                self.account_typed(role, line);
+            } else {
+                self.account(role, None);
+            }
         }
         if sections.iter().all(Vec::is_empty) { Vec::new() } else { sections }
     }

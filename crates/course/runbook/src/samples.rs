@@ -37,7 +37,9 @@ pub fn find_separate_sample(markdown: &str, commands: &Block, next: &Block) -> O
 
     let lines = next.text.lines().map(str::trim).filter(|line| !line.is_empty());
     let gap = regex!(r"includ|contain|among|excerpt|truncated").is_match(&text).then_some("...");
-    Some(lines.flat_map(|line| gap.into_iter().chain([line])).chain(gap).map(String::from).collect())
+    Some(
+        lines.flat_map(|line| gap.into_iter().chain([line])).chain(gap).map(String::from).collect(),
+    )
 }
 
 /// Whether the last sentence promises what the commands print when all goes well. `text` is in

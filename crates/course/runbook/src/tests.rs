@@ -1,8 +1,8 @@
 //! Tests of parsing and comparing. The runner is tested with a cluster, through `etcd-lab runbook`.
 
-use crate::compare::shows_failure;
 use crate::{
-    Definitions, ParsedBlock, Step, StepKind, Warning, classify, find_blocks, matches_sample,
+    Comparison, Definitions, ParsedBlock, Step, StepKind, Warning, classify, find_blocks,
+    find_separate_sample, shows_failure,
 };
 
 fn parse_block(text: &str) -> ParsedBlock {
@@ -204,25 +204,76 @@ fn a_txn_takes_its_sections_with_or_without_prompts() {
 
 #[test]
 fn samples_ignore_only_what_varies_between_runs() {
-    for (sample, output, matches) in [
-        ("1  # one key", "1\n", true),
-        ("1", "11\n", false),
-        ("a", "a\nb\n", false),
-        ("a\nb", "a\n", false),
-        ("a\n...\nd", "a\nb\nc\nd\n", true),
-        ("a\n...\nd", "a\nb\n", false),
-        ("{\"a\":…,\"b\":2}", "{\"a\":1,\"b\":2}", true),
-        ("lease 1111222233334444 TTL(9s)", "lease 694d5765fc71500b TTL(9s)", true),
-        ("lease 1111222233334444 TTL(9s)", "lease 694d5765fc71500b TTL(8s)", false),
-        (
-            "{\"cluster_id\":1,\"revision\":2}",
-            "{\"cluster_id\":14841639068965178418,\"revision\":2}",
-            true,
-        ),
-        ("lease 1 revoked", "lease 694d5765fc71500b revoked", true),
-        ("+--+\n| took = 3.1ms |", "+----+\n|  took = 20ms |", true),
+    let mut comparison = Comparison::default();
+    comparison.learn("etcdctl put backend 10.0.0.7:80");
+    let mut wrong = Vec::new();
+    for case in include_str!("compare_cases.txt").split("\n\n").skip(1) {
+        let lines = case.lines().filter(|it| !it.starts_with('#'));
+        let lines = Vec::from_iter(lines.map(|it| it.replace('⏎', "\n")));
+        let steps = parse(&lines[..2].join("\n"));
+        for (verdict, output) in lines[2..].iter().map(|it| it.split_at(2)) {
+            if comparison.accepts(&[(&steps[0], output)]) != (verdict == "= ") {
+                wrong.push(format!("{}\n{verdict}{output}", lines[0]));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+}
+
+#[test]
+fn a_sample_may_begin_with_the_output_of_earlier_commands() {
+    for (sample, is_accepted) in [("a\n2", true), ("OK\na\n2", true), ("OK", false)] {
+        let steps = parse(&format!("$ etcdctl put a 2\n$ etcdctl get a\n{sample}"));
+        let ran = [(&steps[0], "OK\n"), (&steps[1], "a\n2\n")];
+        assert_eq!(Comparison::default().accepts(&ran), is_accepted, "{sample}");
+    }
+}
+
+#[test]
+fn a_block_below_commands_is_their_sample_only_if_it_is_presented_as_output() {
+    for (between, language, text, sample) in [
+        ("", "", "a\n\n1", "a 1"),
+        ("The output is similar to this:", "none", "a", "a"),
+        ("If all went well, you should see:", "sh", "a", "a"),
+        ("### Output", "json", "{}", "{}"),
+        ("The output should include:", "", "a", "... a ..."),
+        ("", "yaml", "a: 1", ""),
+        ("", "", "$ brew install etcd", ""),
+        ("", "", "mytool --now", ""),
+        ("The layout of the keys:", "", "a", ""),
+        ("If the member is down, it prints:", "", "Error: a", ""),
+        ("The watch in the first terminal prints:", "", "PUT", ""),
+        ("## How the result is stored", "", "a", ""),
+        ("Output:\n\n<!-- etcd-lab: skip -->", "", "a", ""),
     ] {
-        let steps = parse(&format!("$ ls\n{sample}"));
-        assert_eq!(matches_sample(&steps[0], output), matches, "{sample}");
+        let markdown =
+            format!("```sh\netcdctl get a\n```\n\n{between}\n```{language}\n{text}\n```\n");
+        let blocks = find_blocks(&markdown);
+        let found = find_separate_sample(&markdown, &blocks[0], &blocks[1]);
+        assert_eq!(found.unwrap_or_default().join(" "), sample, "{markdown}");
+    }
+}
+
+#[test]
+fn a_line_is_uncopyable_if_the_shell_would_read_its_copy_differently() {
+    for (block, is_uncopyable) in [
+        ("etcdctl put a \\ \n  1", true),
+        ("etcdctl put a \\\n\u{a0}\u{a0}1", true),
+        ("$ etcdctl\u{a0}get a", true),
+        ("etcdctl get \u{200b}a", true),
+        ("etcdctl put a “b c”", true),
+        ("etcdctl get a –prefix", true),
+        ("etcdctl get a ｜ cat", true),
+        ("cat <<E\na:\n\u{a0}\u{a0}b: 1\nE", true),
+        ("etcdctl txn -i\nvalue(“a”) = “1”", true),
+        ("$\u{a0}etcdctl get a", false),
+        ("＄ etcdctl get a", false),
+        ("etcdctl put a '10\u{a0}km “b”' # see\u{a0}C:\\ ", false),
+        ("etcdctl put O’Brien 2020–2021", false),
+        ("echo saved — 你好；世界", false),
+        ("$ ls\n“a”\u{a0}b", false),
+    ] {
+        let lines = parse_block(block).lines;
+        assert_eq!(lines.iter().any(|it| it.is_uncopyable), is_uncopyable, "{block}");
     }
 }

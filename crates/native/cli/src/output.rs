@@ -33,6 +33,11 @@ macro_rules! errln {
 
 pub(crate) use {errln, out, outln};
 
+/// A number and a noun with a regular plural, as in `1 lesson` or `2 lessons`.
+pub(crate) fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
 /// The state of the terminal, and of the work that the progress bar reports.
 struct Screen {
     /// The progress bar, while it is visible.

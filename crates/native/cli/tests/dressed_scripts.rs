@@ -183,6 +183,6 @@ fn a_dressed_script_prints_and_stores_what_the_plain_script_does() {
         names.push(format!("{seed}.md"));
         dir.write(&format!("{seed}.md"), if seed % 4 == 0 { &utf16 } else { markdown.as_bytes() });
     }
-    let (status, out, err) = run(etcd_lab(&["runbook", "--check"]).args(names).current_dir(&dir.0));
+    let (status, out, err) = run(etcd_lab(&["runbook"]).args(names).current_dir(&dir.0));
     assert!(status == 0 && out.ends_with("48 run, 0 failed, 0 skipped\n"), "{out}{err}");
 }

@@ -13,7 +13,7 @@ fn run_blocks(name: &str, options: &[&str], blocks: &[&str]) -> (i32, String) {
 }
 
 fn assert_passes(name: &str, options: &[&str], blocks: &[&str]) {
-    let (status, out) = run_blocks(name, &[options, &["--check"]].concat(), blocks);
+    let (status, out) = run_blocks(name, options, blocks);
     let totals = format!("{} run, 0 failed, 0 skipped\n", blocks.len());
     assert!(status == 0 && out.ends_with(&totals), "{out}");
 }
@@ -74,12 +74,11 @@ fn failures_are_reported_with_their_line_and_do_not_block_later_blocks() {
     ];
     let (status, out) = run_blocks("runbook-fails", &["--timeout", "5s"], &blocks);
     assert_eq!(status, 1);
-    for part in ["failed  a.md:1: etcdctl get", "unexpected EOF", "did not end", "2 run, 3 failed"]
+    for part in ["failed  a.md:1: etcdctl get", "unexpected EOF", "did not end", "1 run, 4 failed"]
     {
         assert!(out.contains(part), "{part}: {out}");
     }
-    let (_, out) = run_blocks("runbook-differs", &["--timeout", "5s", "--check"], &blocks);
-    assert!(out.contains("- 2\n    + a\n    + 1\n") && out.contains("1 run, 4 failed"), "{out}");
+    assert!(out.contains("- 2\n    + a\n    + 1\n"), "{out}");
     let (status, out) = run_blocks("runbook-setup", &["--setup", "nope; false"], &blocks);
     assert!(status == 2 && out.contains("nope: command not found"), "{out}");
 }
@@ -164,7 +163,7 @@ fn a_block_ends_where_its_shell_exits() {
         "set -e\n./etcdctl get a\nfalse\netcdctl put a 2",
         "$ exit\n$ etcdctl put b 1\nOK\n$ etcdctl get a | wc -l\n0",
     ];
-    let (_, out) = run_blocks("runbook-exit", &["--check"], &blocks);
+    let (_, out) = run_blocks("runbook-exit", &[], &blocks);
     assert!(out.ends_with("2 run, 1 failed, 0 skipped\n"), "{out}");
     assert!(
         out.contains("line 2: the shell exited") && out.contains("line 8: the shell exited"),
@@ -175,7 +174,7 @@ fn a_block_ends_where_its_shell_exits() {
 #[test]
 fn nothing_to_run_fails_and_so_does_a_warning_with_strict() {
     for (block, option, statuses) in
-        [("name = a", "--allow-empty", [1, 0]), ("etcdctl put a “b”", "--strict", [0, 1])]
+        [("name = a", "--allow-empty", [1, 0]), ("etcdctl put a O’Brien", "--strict", [0, 1])]
     {
         let run = |options: &[&str]| run_blocks("runbook-empty", options, &[block]).0;
         assert_eq!([run(&[]), run(&[option])], statuses, "{block}");
@@ -219,4 +218,31 @@ fn failures_without_an_error_status_fail_their_block() {
     for part in ["line 2: this release has no", "line 5: cannot connect", "2 run, 2 failed"] {
         assert!(out.contains(part), "{part}: {out}");
     }
+}
+
+#[test]
+fn uncopyable_lines_and_samples_in_their_own_blocks_are_checked_without_an_option() {
+    let dir = TempDir::new("runbook-separate");
+    let pair =
+        |commands, sample| format!("```sh\n{commands}\n```\nIt prints:\n```\n{sample}\n```\n");
+    let markdown = [
+        pair("etcdctl put a 500ms\netcdctl get a", "OK\na\n500ms"),
+        pair("etcdctl get a", "a\n100ms"),
+        pair("etcdctl get a --rev 99", "Error: ...future revision"),
+        pair(
+            "etcdctl member list",
+            "8e9e05c52164694d, started, a, http://a:2380, http://a:2379, false",
+        ),
+        pair("etcdctl put a \\ \n  1", "OK"),
+    ];
+    dir.write("a.md", markdown.concat());
+    let (status, out, _) = run(etcd_lab(&["runbook", "--members=1", "a.md"]).current_dir(&dir.0));
+    let verdicts = out.lines().filter_map(|line| Some(line.split_once(" a.md:")?.0.trim_end()));
+    let verdicts = Vec::from_iter(verdicts.filter(|it| *it != "sample"));
+    assert_eq!(
+        (status, &verdicts[..]),
+        (1, &["run", "failed", "run", "run", "failed"][..]),
+        "{out}"
+    );
+    assert!(out.contains("cannot be copied") && out.ends_with(" 0 skipped\n"), "{out}");
 }

@@ -104,6 +104,11 @@ impl Parser<'_> {
     }
 }
 
+/// Whether the line is a command that the lab does not have.
+pub(crate) fn is_foreign_command(line: &str) -> bool {
+    is_unsupported(line) || is_invocation(line)
+}
+
 /// Whether the line gives arguments to a real program that the lab lacks.
 pub(super) fn is_unsupported(line: &str) -> bool {
     let is_real = |name| NOT_IN_THIS_LAB.contains(&name) || ON_EVERY_MACHINE.contains(&name);

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use anyhow::Result;
 use frame::Outcome;
 use lab::{InProcess, LabEvent, Micros};
-use runbook::{Definitions, Effect, Input, Note, Runner};
+use runbook::{Comparison, Definitions, Effect, Input, Note, Runner, Step};
 
 /// The output that is kept of each command.
 const OUTPUT_BYTES_MAX: usize = 8 << 20;
@@ -37,6 +37,22 @@ pub(super) struct BlockRecord {
     pub(super) timeout: Option<Timeout>,
     pub(super) has_ended: bool,
     has_settled: bool,
+}
+
+impl BlockRecord {
+    /// The indexes of the steps that have run, and have not printed their samples.
+    pub(super) fn find_contradictions(
+        &self,
+        steps: &[Step],
+        comparison: &Comparison,
+    ) -> Vec<usize> {
+        let ran = Vec::from_iter(self.steps.iter().map(|(at, it)| (&steps[*at], &*it.output)));
+        let numbered = self.steps.keys().enumerate();
+        numbered
+            .filter(|(last, _)| !comparison.accepts(&ran[..=*last]))
+            .map(|(_, at)| *at)
+            .collect()
+    }
 }
 
 pub(super) type Records = BTreeMap<u32, BlockRecord>;

@@ -12,8 +12,8 @@ use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint};
 use frame::MachineOptions;
 use lab::Micros;
 use runbook::{
-    Block, Input, Machine, Options, ParsedBlock, Runner, Skip, Step, classify, find_blocks,
-    matches_sample, parse,
+    Block, Comparison, Input, Machine, Options, ParsedBlock, Runner, Skip, Step, classify,
+    find_blocks, find_separate_sample, parse,
 };
 
 use crate::output::{Progress, outln};
@@ -30,12 +30,12 @@ const SERVER_START_US: Micros = 8 * SECOND_US;
 const STREAM_TIMEOUT_US: Micros = 60 * SECOND_US;
 
 const EXAMPLES: &str = "\
-Each file gets a new cluster. The exit status is 1 if a block has failed, or if a file has no
-runnable block.
+Each file gets a new cluster. The exit status is 1 if a command fails, if its sample output
+contradicts the run, if a reader could not copy a line, or if a file has no runnable block.
 
 Examples:
   etcd-lab runbook backup.md
-  etcd-lab runbook --check --profile 3.7 runbooks/*.md
+  etcd-lab runbook --profile 3.7 runbooks/*.md
   etcd-lab runbook --env KEY=name --setup 'etcdctl put name Alice' read.md";
 
 pub(crate) fn command() -> Command {
@@ -52,9 +52,9 @@ pub(crate) fn command() -> Command {
                 .num_args(1..)
                 .value_hint(ValueHint::FilePath)
                 .help("Markdown files"),
-            flag("check", "Also compare the output with each block's sample output"),
+            flag("check", "Has no effect: sample output is always compared").hide(true),
             flag("verbose", "Print how each line was read, and every command's output").short('v'),
-            flag("strict", "Fail a block that has a warning about one of its lines"),
+            flag("strict", "Also fail on warnings, such as prose among the commands"),
             flag("allow-empty", "Let a file without a runnable block pass"),
             args::option("setup", "SCRIPT", "Commands to run before the first block"),
             args::option("env", "NAME=VALUE", "Preset a variable; repeatable")
@@ -82,23 +82,51 @@ struct Totals {
     empty_files: usize,
 }
 
-/// A block's commands, or the reason why it is not run.
-type Plan = Result<ParsedBlock, String>;
+/// What is done with a block.
+enum Plan {
+    Run(ParsedBlock),
+    /// It is the sample output of the block before it.
+    Sample,
+    /// With the reason.
+    Skip(String),
+}
+
+impl Plan {
+    fn commands(&self) -> Option<&ParsedBlock> {
+        if let Plan::Run(parsed) = self { Some(parsed) } else { None }
+    }
+}
+
+/// The plan and the results of one file.
+struct FileRun {
+    plans: Vec<Plan>,
+    /// By the blocks' numbers, from 1.
+    records: Records,
+    comparison: Comparison,
+}
 
 pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let mut totals = Totals::default();
     for file in args::values(matches, "files") {
-        let blocks = find_blocks(&crate::input::read_text(Some(file.as_ref()))?);
-        let (plans, records) = run_blocks(matches, &blocks)?;
+        let markdown = crate::input::read_text(Some(file.as_ref()))?;
+        let blocks = find_blocks(&markdown);
+        let FileRun { plans, records, comparison } = run_blocks(matches, &markdown, &blocks)?;
         for ((block, plan), id) in blocks.iter().zip(&plans).zip(1..) {
-            let report = Report { matches, file: &file, block };
+            let report = Report { matches, file: &file, block, comparison: &comparison };
             *match plan {
-                Ok(parsed) if report.print_run(parsed, &records[&id])? => &mut totals.run,
-                Err(reason) if report.print_skipped(reason)? => &mut totals.skipped,
+                Plan::Run(parsed) if report.print_run(parsed, &records[&id])? => &mut totals.run,
+                Plan::Skip(reason) if report.print_skipped(reason)? => &mut totals.skipped,
+                Plan::Sample => {
+                    report.print("sample", "the output of the block above", "")?;
+                    continue;
+                }
                 _ => &mut totals.failed,
             } += 1;
         }
-        let is_empty = !blocks.iter().zip(&plans).any(|(it, plan)| it.is_excluded || plan.is_ok());
+        let is_empty = !blocks
+            .iter()
+            .zip(&plans)
+            .any(|(it, plan)| it.is_excluded || plan.commands().is_some());
         if is_empty && !matches.get_flag("allow-empty") {
             totals.empty_files += 1;
             outln!("failed  {file}: no runnable block was found; --allow-empty accepts that")?;
@@ -108,18 +136,33 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     Ok(u8::from(totals.failed + totals.empty_files > 0))
 }
 
-fn plan_block(block: &Block, driver: &Driver) -> Plan {
-    match classify(&block.language, &block.text, driver.definitions()) {
-        _ if block.is_excluded => Err("excluded by a comment".into()),
-        _ if block.is_misplaced => {
-            Err("Markdown does not allow a fence here; check its indentation".into())
-        }
-        Ok(()) => Ok(parse(&block.text, driver.definitions())),
-        Err(skip @ (Skip::SyntaxSummary { line } | Skip::UnitFile { line })) => {
-            Err(format!("{skip}, because of line {}", block.text_line + line))
-        }
-        Err(skip) => Err(skip.to_string()),
+fn plan_blocks(markdown: &str, blocks: &[Block], driver: &Driver) -> Vec<Plan> {
+    let mut plans = Vec::new();
+    for (at, block) in blocks.iter().enumerate() {
+        let plan = match classify(&block.language, &block.text, driver.definitions()) {
+            _ if block.is_excluded => Plan::Skip("excluded by a comment".into()),
+            _ if block.is_misplaced => {
+                Plan::Skip("Markdown does not allow a fence here; check its indentation".into())
+            }
+            Ok(()) => Plan::Run(parse(&block.text, driver.definitions())),
+            Err(skip @ (Skip::SyntaxSummary { line } | Skip::UnitFile { line })) => {
+                Plan::Skip(format!("{skip}, because of line {}", block.text_line + line))
+            }
+            Err(skip) => {
+                if let Some(Plan::Run(above)) = plans.last_mut()
+                    && let Some(step) = above.steps.last_mut().filter(|it| it.sample.is_empty())
+                    && let Some(sample) = find_separate_sample(markdown, &blocks[at - 1], block)
+                {
+                    step.sample = sample;
+                    Plan::Sample
+                } else {
+                    Plan::Skip(skip.to_string())
+                }
+            }
+        };
+        plans.push(plan);
     }
+    plans
 }
 
 fn start_session(matches: &ArgMatches) -> Result<Driver> {
@@ -148,8 +191,7 @@ fn start_session(matches: &ArgMatches) -> Result<Driver> {
     Ok(Driver::new(cluster, runner, real_timeout))
 }
 
-/// The records have the blocks' numbers, from 1.
-fn run_blocks(matches: &ArgMatches, blocks: &[Block]) -> Result<(Vec<Plan>, Records)> {
+fn run_blocks(matches: &ArgMatches, markdown: &str, blocks: &[Block]) -> Result<FileRun> {
     let progress = Progress::spinner("Setting up");
     let timeout_us: Micros = args::required_value(matches, "timeout");
 
@@ -166,10 +208,15 @@ fn run_blocks(matches: &ArgMatches, blocks: &[Block]) -> Result<(Vec<Plan>, Reco
         |it: &&Block| classify(&it.language, "", driver.definitions()) != Err(Skip::OtherLanguage);
     let texts = blocks.iter().filter(|it| !it.is_excluded).filter(is_shell);
     driver.send(Input::Document { text: texts.flat_map(|it| [&it.text, "\n"]).collect() })?;
-    let plans: Vec<Plan> = blocks.iter().map(|block| plan_block(block, &driver)).collect();
+    let plans = plan_blocks(markdown, blocks, &driver);
+    let mut comparison = Comparison::default();
+    comparison.learn(args::optional_text(matches, "setup").unwrap_or_default());
+    for step in plans.iter().filter_map(Plan::commands).flat_map(|it| &it.steps) {
+        comparison.learn(&format!("{}\n{}", step.text, step.txn_input.concat().join("\n")));
+    }
     let numbered = blocks.iter().zip(&plans).zip(1..);
     let runnable =
-        numbered.filter_map(|((block, plan), id)| Some((block, &plan.as_ref().ok()?.steps, id)));
+        numbered.filter_map(|((block, plan), id)| Some((block, &plan.commands()?.steps, id)));
     for (block, steps, id) in runnable.clone() {
         progress.set_message(format_args!("Running the block at line {}", block.line));
         driver.run_block(id, Input::Run { block: id, text: block.text.clone() }, timeout_us)?;
@@ -179,11 +226,11 @@ fn run_blocks(matches: &ArgMatches, blocks: &[Block]) -> Result<(Vec<Plan>, Reco
     }
     // A stream that cannot connect takes some seconds to fail.
     driver.run_until(SERVER_START_US, |records| records.values().all(|it| it.has_ended))?;
-    for (_, steps, id) in runnable.filter(|_| matches.get_flag("check")) {
+    for (_, steps, id) in runnable {
         driver.run_until(STREAM_TIMEOUT_US, |records| {
-            let mut ran = records[&id].steps.iter();
-            records[&id].has_ended || ran.all(|(at, it)| matches_sample(&steps[*at], &it.output))
+            records[&id].has_ended
+                || records[&id].find_contradictions(steps, &comparison).is_empty()
         })?;
     }
-    Ok((plans, driver.records))
+    Ok(FileRun { plans, records: driver.records, comparison })
 }

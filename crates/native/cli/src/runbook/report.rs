@@ -2,10 +2,10 @@
 
 use anyhow::Result;
 use clap::ArgMatches;
-use runbook::{Block, Line, Note, ParsedBlock, Reason, Role, matches_sample};
+use runbook::{Block, Comparison, Line, Note, ParsedBlock, Reason, Role, shows_failure};
 
 use super::driver::{BlockRecord, Timeout};
-use crate::output::out;
+use crate::output::{count, out};
 
 /// Of a command's output, unless `--verbose` is given.
 const SHOWN_LINES_MAX: usize = 200;
@@ -14,6 +14,7 @@ pub(super) struct Report<'r> {
     pub(super) matches: &'r ArgMatches,
     pub(super) file: &'r str,
     pub(super) block: &'r Block,
+    pub(super) comparison: &'r Comparison,
 }
 
 impl Report<'_> {
@@ -36,10 +37,14 @@ impl Report<'_> {
         let mut details =
             if self.is_verbose() { self.list_lines(&parsed.lines) } else { String::new() };
         let mut has_passed = record.timeout.is_none() && !parsed.steps.is_empty();
+        let contradictions = record.find_contradictions(&parsed.steps, self.comparison);
         for (at, ran) in &record.steps {
             let step = &parsed.steps[*at];
-            let differs = self.matches.get_flag("check") && !matches_sample(step, &ran.output);
-            let has_failed = differs || ran.failure.is_some() || ran.unreachable.is_some();
+            let differs = contradictions.contains(at);
+            // The runner has not seen an error that is shown in a block of its own.
+            let failure =
+                ran.failure.filter(|code| *code == 0 || !shows_failure(step, &ran.output));
+            let has_failed = differs || failure.is_some() || ran.unreachable.is_some();
             has_passed &= !has_failed;
             if has_failed || record.timeout.is_some() || self.is_verbose() {
                 details += &self.indent("", &format!("$ {}", ran.text));
@@ -55,7 +60,7 @@ impl Report<'_> {
                         .map(|it| self.remark(step.line, &format!("cannot connect to {it}"))),
                 );
                 details.extend(
-                    ran.failure.map(|code| self.remark(step.line, &format!("exit status {code}"))),
+                    failure.map(|code| self.remark(step.line, &format!("exit status {code}"))),
                 );
             }
         }
@@ -71,9 +76,10 @@ impl Report<'_> {
         };
         details.extend(record.notes.iter().map(|note| self.describe(note)));
         for (at, line) in parsed.lines.iter().enumerate() {
-            details
-                .extend(line.warning.map(|it| self.remark(at, &format!("warning: {}", it.text()))));
-            has_passed &= line.warning.is_none() || !self.matches.get_flag("strict");
+            let Some(warning) = line.warning else { continue };
+            let label = if line.is_uncopyable { "cannot be copied" } else { "warning" };
+            details += &self.remark(at, &format!("{label}: {}", warning.text()));
+            has_passed &= !line.is_uncopyable && !self.matches.get_flag("strict");
         }
         let title = parsed.steps.first().and_then(|step| step.text.lines().next());
         self.print(if has_passed { "run" } else { "failed" }, title.unwrap_or_default(), &details)?;
@@ -84,7 +90,7 @@ impl Report<'_> {
         self.matches.get_flag("verbose")
     }
 
-    fn print(&self, verdict: &str, title: &str, details: &str) -> Result<()> {
+    pub(super) fn print(&self, verdict: &str, title: &str, details: &str) -> Result<()> {
         Ok(out!("{verdict:7} {}:{}: {title}\n{details}", self.file, self.block.line)?)
     }
 
@@ -98,10 +104,11 @@ impl Report<'_> {
     }
 
     fn indent(&self, mark: &str, text: &str) -> String {
-        let count = text.lines().count();
-        let hidden = if self.is_verbose() { 0 } else { count.saturating_sub(SHOWN_LINES_MAX) };
-        let notice = (hidden > 0)
-            .then(|| format!("    ({hidden} lines before these; --verbose prints them)\n"));
+        let total = text.lines().count();
+        let hidden = if self.is_verbose() { 0 } else { total.saturating_sub(SHOWN_LINES_MAX) };
+        let notice = (hidden > 0).then(|| {
+            format!("    ({} before these; --verbose prints all)\n", count(hidden, "line"))
+        });
         let lines = text.lines().skip(hidden).flat_map(|line| ["    ", mark, line, "\n"]);
         notice.as_deref().into_iter().chain(lines).collect()
     }

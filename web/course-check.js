@@ -9,7 +9,8 @@ import { fetchFile } from './files.js';
 export const boot = Reflect.get(globalThis, 'etcdlabBoot');
 export const { say } = boot;
 
-export const LIMITS = { files: 2000, bytes: 20 * 2 ** 20 };
+// The bundler fills in `PAGE_LIMITS` of crate `lesson-files`.
+export const LIMITS = { files: 0, bytes: 0 };
 const TIMEOUT_MS = 60 * 1000;
 const PROBLEMS_MAX = 200;
 const PROBLEM_CHARS_MAX = 600;

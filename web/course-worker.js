@@ -33,7 +33,7 @@ async function download(url, budget) {
 async function run({ source, module, builtIn, limits }) {
   const wasm = create();
   await wasm({ module_or_path: module });
-  const compiler = new wasm.Compiler(limits.files, limits.bytes);
+  const compiler = new wasm.Compiler();
   for (const [path, text] of builtIn) compiler.add_built_in(path, text);
   /** @type {Report} */
   const report = { sources: new Map(), files: new Map(), items: [], steps: [], problems: [], warnings: [], unread: [], puzzles: [], missing: '' };

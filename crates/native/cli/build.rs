@@ -56,6 +56,7 @@ fn main() {
         std::process::exit(1);
     }
     embed_scenes_and_fixtures(&root.join("lessons"), &out).expect("the lessons can be read");
+    list_built_in_ids(&root.join("lessons"), &out).expect("the lessons can be read");
     let page = out.join("page.packed");
     println!("cargo::rerun-if-env-changed={PACKED_VARIABLE}");
     if let Some(packed) = std::env::var_os(PACKED_VARIABLE) {
@@ -120,6 +121,22 @@ fn embed_scenes_and_fixtures(lessons: &Path, out: &Path) -> std::io::Result<()> 
     }
     rows.sort();
     std::fs::write(out.join("built_in.in"), format!("[\n{}]\n", rows.concat()))
+}
+
+/// Writes the kind and the id of each built-in incident, exam and puzzle, for checking links to them.
+fn list_built_in_ids(lessons: &Path, out: &Path) -> std::io::Result<()> {
+    let mut rows = Vec::new();
+    for kind in ["incident", "exam", "puzzle"] {
+        let dir = lessons.join(format!("{kind}s"));
+        println!("cargo::rerun-if-changed={}", dir.display());
+        for entry in std::fs::read_dir(dir)? {
+            let path = entry?.path();
+            let id = path.file_stem().unwrap_or_default().to_string_lossy();
+            rows.push(format!("({kind:?}, {id:?}),\n"));
+        }
+    }
+    rows.sort();
+    std::fs::write(out.join("built_in_ids.in"), format!("[\n{}]\n", rows.concat()))
 }
 
 /// Whether this is a checkout that cargo created for `cargo install --git`.

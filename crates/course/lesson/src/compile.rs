@@ -51,7 +51,7 @@ pub(crate) fn compile_course(sources: &Sources) -> Course {
         }
     }
     check_paths(&outline.paths, &lessons, &mut problems);
-    let drills = compile_drills(files, &mut problems);
+    let drills = compile_drills(sources, &mut problems);
     let (mut catalogue, scenarios) = compile_scenarios(files, context, &drills, &mut problems);
     let puzzles = compile_puzzles(files, &mut catalogue.puzzles, &mut problems);
     let mut course = Course {

@@ -4,7 +4,8 @@ use drills::{Api, Kind, Pattern, View};
 use serde::Deserialize;
 use session_input::PROFILES;
 
-use crate::Files;
+use crate::Sources;
+use crate::manifest::line_at;
 use crate::sources::MANIFESTS;
 use crate::validate::{Problems, is_id};
 
@@ -26,19 +27,23 @@ pub(crate) fn has_drills(bytes: &[u8]) -> bool {
     })
 }
 
-pub(crate) fn compile_drills(files: &Files, problems: &mut Problems) -> Vec<Pattern> {
+pub(crate) fn compile_drills(sources: &Sources, problems: &mut Problems) -> Vec<Pattern> {
     let validate_check = |check: &str| judge::validate_check(check).err().map(|it| it.to_string());
     let mut all: Vec<Pattern> = Vec::new();
 
-    // Earlier versions read only the files that are named like an id. A course that loaded then must still
-    // load, so the other files, such as a file manager's copies, come last and get only warnings.
-    let is_lenient = |file: &str| !file_stem(file).is_some_and(is_id);
-    let mut drill_files = Vec::from_iter(files.iter().filter(|(file, _)| is_drill_file(file)));
-    drill_files.sort_by_key(|(file, _)| is_lenient(file));
+    // The compiler in the page adds the built-in files, whose drills give way to the author's. A file
+    // manager's copy, which is not named like an id, comes after its original.
+    let is_added = |file: &str| {
+        !sources.original_paths.is_empty() && !sources.original_paths.contains_key(file)
+    };
+    let has_other_name = |file: &str| !file_stem(file).is_some_and(is_id);
+    let mut drill_files = Vec::from_iter(sources.texts().filter(|(file, _)| is_drill_file(file)));
+    drill_files.sort_by_key(|(file, _)| (is_added(file), has_other_name(file)));
 
     for (file, text) in drill_files {
         let mut report = |line, text: &str| {
-            if is_lenient(file) {
+            // Stored links carry such files with faults, which their readers cannot correct.
+            if sources.is_from_link && has_other_name(file) {
                 problems.warn(file, line, &format!("{text}; left out"));
             } else {
                 problems.add(file, line, text);
@@ -49,16 +54,27 @@ pub(crate) fn compile_drills(files: &Files, problems: &mut Problems) -> Vec<Patt
             Vec::new()
         });
         for pattern in patterns {
-            if all.iter().any(|known| known.id == pattern.id) {
-                report(0, &format!("another file has a drill {} too", pattern.id));
-            } else {
+            if all.iter().all(|known| known.id != pattern.id) {
                 all.push(pattern);
+            } else if !is_added(file) {
+                report(0, &format!("another file has a drill {} too", pattern.id));
             }
         }
     }
 
     all.sort_by_key(|pattern| pattern.topic);
     all
+}
+
+impl Sources {
+    /// The file and the line that define a drill.
+    pub fn locate_drill(&self, id: &str) -> Option<(&str, u32)> {
+        self.texts().filter(|(file, _)| is_drill_file(file)).find_map(|(file, text)| {
+            let drills = toml::from_str::<DrillFile>(text).ok()?.drill;
+            let drill = drills.iter().find(|it| it.get_ref().id == id)?;
+            Some((file, line_at(text, drill.span().start)))
+        })
+    }
 }
 
 /// The first fault of a file.
@@ -162,6 +178,19 @@ mod tests {
         let patterns = parse(GOOD).unwrap();
         assert_eq!((patterns[0].minutes, patterns[0].releases.len()), (1, 5));
         assert_eq!(primitives::decode(&primitives::encode(&patterns)), Ok(patterns));
+    }
+
+    #[test]
+    fn a_broken_file_is_an_error_except_in_a_link_and_an_authors_drill_wins() {
+        let files = [("drills/Week1.toml", "[[drill]]\nid ="), ("drills/own.toml", GOOD)];
+        let files = files.map(|(path, text)| (path.into(), Some(text.into())));
+        let mut sources = Sources::from_author_files(&files.into(), &|name, _| name.into());
+        sources.add_text("drills/built-in.toml", &GOOD.replace("\"A\"", "\"Built in\""));
+        for (is_from_link, problems) in [(false, 1), (true, 0)] {
+            let course = Sources { is_from_link, ..sources.clone() }.compile();
+            assert_eq!(course.problems.len(), problems, "{:?}", course.problems);
+            assert_eq!(Vec::from_iter(course.drills.iter().map(|it| &it.title)), ["A"]);
+        }
     }
 
     #[test]

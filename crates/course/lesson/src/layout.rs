@@ -7,11 +7,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::Sources;
 use crate::drill_files::{has_drills, is_drill_file};
 use crate::index::INDEX;
 use crate::sources::{MANIFESTS, file_language, is_image};
 use crate::validate::is_id;
+use crate::{Course, Problem, Sources};
 
 /// The id of a lesson whose directory has no usable name.
 const DEFAULT_ID: &str = "lesson";
@@ -22,6 +22,8 @@ const SHARED_DIRS: [&str; 5] = ["scenes", "fixtures", "puzzles", "incidents", "e
 pub struct Unread {
     pub file: String,
     pub reason: UnreadReason,
+    /// It is meant to be part of the course, and is not a copy of a file that is.
+    pub is_material: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -68,10 +70,7 @@ impl Sources {
 
     /// Arranges an author's files. `files` has the content of those that [`Sources::may_read`], and
     /// `name` is as for [`Sources::add`].
-    pub fn from_author_files(
-        files: &BTreeMap<String, Option<Vec<u8>>>,
-        name: &dyn Fn(&str, &[u8]) -> String,
-    ) -> Sources {
+    pub fn from_author_files(files: &AuthorFiles, name: &dyn Fn(&str, &[u8]) -> String) -> Sources {
         let layout = Layout::new(files);
         let mut sources = Sources::default();
         for (path, bytes) in files {
@@ -95,7 +94,8 @@ impl Sources {
                 (Ok(_), _) => UnreadReason::OtherFile,
                 (Err(reason), _) => reason,
             };
-            sources.unread.push(Unread { file: path.clone(), reason });
+            let is_material = is_material(path, reason, files) && !is_copy_of_other(path, files);
+            sources.unread.push(Unread { file: path.clone(), reason, is_material });
         }
         if layout.root.is_none() {
             let ids = Vec::from_iter(layout.lessons.iter().filter_map(|(_, id)| id.as_ref()));
@@ -105,6 +105,73 @@ impl Sources {
         }
         sources
     }
+
+    /// The files that are meant to be part of `course`, which is compiled from these sources, but
+    /// that it lacks although the compiler has found no fault in them.
+    pub fn omitted_material(&self, course: &Course) -> Vec<Problem> {
+        let problem = |file: &str, text| Problem { file: file.into(), line: 0, text };
+        let unread = self.unread.iter().filter(|it| it.is_material);
+        let mut omitted =
+            Vec::from_iter(unread.map(|it| problem(&it.file, format!("not read: {}", it.reason))));
+        // An item with a fault is missing too, and takes others with it.
+        if !course.problems.is_empty() || !omitted.is_empty() {
+            return omitted;
+        }
+
+        let lessons = course.lessons.iter().map(|it| split_path(&it.manifest).0.to_string());
+        let scenarios = course.scenarios.iter().map(|it| format!("{}/", it.dir));
+        let exams = course.catalogue.exams.iter().map(|it| format!("exams/{}/", it.id));
+        let used = BTreeSet::from_iter(lessons.chain(scenarios).chain(exams));
+        for (file, text) in self.texts().filter(|(file, _)| !used.contains(split_path(file).0)) {
+            let (dir, name) = split_path(file);
+            let has_manifest = MANIFESTS.iter().any(|it| self.has_text(&format!("{dir}{it}")));
+            let reason = match name {
+                "lesson.toml" => "a lesson's directory must be directly beside index.toml",
+                "incident.toml" => "an incident's directory must be directly in incidents/",
+                "exam.toml" => "an exam's directory must be directly in exams/",
+                "task.toml" => "no exam.toml in the directory above lists this task",
+                "en.md" if !has_manifest && has_steps(text) => "there is no lesson.toml beside it",
+                _ => continue,
+            };
+            omitted.push(problem(file, format!("not used: {reason}")));
+        }
+        omitted
+    }
+}
+
+type AuthorFiles = BTreeMap<String, Option<Vec<u8>>>;
+
+/// Whether the name or the content of an unread file shows that it was written for the course.
+fn is_material(path: &str, reason: UnreadReason, files: &AuthorFiles) -> bool {
+    let (dir, name) = split_path(path);
+    let name = name.to_ascii_lowercase();
+    let bytes = files.get(path).and_then(Option::as_deref).unwrap_or_default();
+    let text = || primitives::text::decode(bytes).unwrap_or_else(|error| error.text);
+    let is_in_lesson = MANIFESTS.iter().any(|it| files.contains_key(&format!("{dir}{it}")));
+    match reason {
+        // `CI.md` is a translation only in a lesson.
+        UnreadReason::Spelling => name.contains(".toml") || is_in_lesson,
+        _ if name.ends_with(".toml") => has_key(&text(), "solution") || has_key(&text(), "holds"),
+        _ => name.ends_with(".md") && has_steps(&text()),
+    }
+}
+
+/// Whether the path is another's with a mark such as ` copy` or `.bak` in one of its names.
+fn is_copy_of_other(path: &str, files: &AuthorFiles) -> bool {
+    let suffix_at = path.rfind('.').unwrap_or(path.len());
+    path[..suffix_at].match_indices([' ', '~', '#', '.']).any(|(at, _)| {
+        let end = path[at..].find('/').map_or(suffix_at, |length| at + length);
+        files.contains_key(&format!("{}{}", &path[..at], &path[end..]))
+    })
+}
+
+fn has_steps(text: &str) -> bool {
+    text.lines().any(|line| line.starts_with("## step "))
+}
+
+/// Does not parse the text, which may have errors.
+fn has_key(text: &str, key: &str) -> bool {
+    text.lines().any(|line| line.split('=').next().is_some_and(|it| it.trim() == key))
 }
 
 /// Directories end with a slash, and the top one is empty.
@@ -117,7 +184,7 @@ struct Layout<'p> {
 }
 
 impl<'p> Layout<'p> {
-    fn new(files: &'p BTreeMap<String, Option<Vec<u8>>>) -> Layout<'p> {
+    fn new(files: &'p AuthorFiles) -> Layout<'p> {
         let dirs_with = |name| {
             let split = files.keys().map(|path| split_path(path));
             split.filter(|it| it.1 == name).map(|it| it.0).collect::<Vec<_>>()
@@ -224,10 +291,7 @@ fn declared_id(dir: &str, manifest: &[u8]) -> Option<String> {
 /// Does not parse the text, so that a puzzle with a syntax error is recognised too.
 fn is_puzzle(bytes: &[u8]) -> bool {
     let text = primitives::text::decode(bytes).unwrap_or_else(|error| error.text);
-    let has_key = |key: &&str| {
-        text.lines().any(|line| line.split('=').next().is_some_and(|it| it.trim() == *key))
-    };
-    ["moves", "goal", "solution"].iter().filter(|key| has_key(key)).count() >= 2
+    ["moves", "goal", "solution"].iter().filter(|key| has_key(&text, key)).count() >= 2
 }
 
 fn is_misspelt(path: &str) -> bool {
@@ -308,6 +372,32 @@ mod tests {
             let unread = sources.unread.iter().map(|it| (&*it.file, format!("{:?}", it.reason)));
             let expected = pairs.iter().map(|(path, fate)| (*path, fate.to_string()));
             assert_eq!(BTreeMap::from_iter(read.chain(unread)), expected.collect(), "{case}");
+        }
+    }
+
+    #[test]
+    fn material_that_is_left_out_is_told_from_stray_files() {
+        for (paths, omitted) in [
+            ("a/lesson.toml.txt,a/notes.txt,CI.md,Cargo.toml", "a/lesson.toml.txt"),
+            ("a/lesson.toml,a/DE.md,a/en.md~,a copy/lesson.toml", "a/DE.md"),
+            (
+                "index.toml,drills/plural.toml,drill/plural.toml",
+                "drill/plural.toml,drills/plural.toml",
+            ),
+            ("index.toml,My week/lesson.toml", "My week/lesson.toml"),
+            ("index.toml,week/a/lesson.toml,b/en.md", "b/en.md,week/a/lesson.toml"),
+            ("index.toml,exams/a/b/task.toml", "exams/a/b/task.toml"),
+        ] {
+            let content = |path: &str| match path {
+                "Cargo.toml" | "index.toml" => "",
+                _ if path.ends_with(".md") => "## step a: A",
+                _ => "[[drills]]\nsolution = 'ls'",
+            };
+            let file = |it: &str| (it.into(), Sources::may_read(it).then(|| content(it).into()));
+            let files = paths.split(',').map(file).collect();
+            let sources = Sources::from_author_files(&files, &|name, _| name.into());
+            let found = sources.omitted_material(&Course::default());
+            assert_eq!(Vec::from_iter(found.iter().map(|it| &*it.file)).join(","), omitted);
         }
     }
 

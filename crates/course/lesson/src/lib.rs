@@ -45,6 +45,7 @@ use lesson_data::{Block, Inline, Lesson, LessonIndex};
 pub use practice::CATALOGUE_FILE;
 use practice::Guidance;
 pub use puzzles::compile_puzzle;
+pub use references::LabLink;
 pub use sources::Sources;
 pub use translations::TranslationReport;
 use validate::Problems;

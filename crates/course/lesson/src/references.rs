@@ -1,4 +1,5 @@
-//! Finds the files that lessons refer to, for a directory on a web server, which cannot be listed.
+//! Finds what lessons refer to: files, for a directory on a web server, which cannot be listed, and
+//! the targets of links into the lab.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +9,7 @@ use serde::Deserialize;
 
 use crate::Sources;
 use crate::index::{INDEX, listed_lessons};
-use crate::manifest::parse_toml;
+use crate::manifest::{line_at, parse_toml};
 
 /// A lesson's manifest, and its texts in the page's languages.
 const LESSON_FILES: [&str; 4] = ["lesson.toml", "en.md", "de.md", "zh.md"];
@@ -19,7 +20,39 @@ struct Start {
     fixture: Option<String>,
 }
 
+/// A link into the lab, such as `?lesson=v1`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LabLink {
+    pub file: String,
+    pub line: u32,
+    pub url: String,
+}
+
+impl LabLink {
+    pub fn parameter(&self, name: &str) -> Option<&str> {
+        let query = self.url.split('#').next()?.split_once('?')?.1;
+        query.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
+    }
+}
+
 impl Sources {
+    /// The links into the lab in the texts of lessons, scenarios and scenes.
+    pub fn lab_links(&self) -> Vec<LabLink> {
+        let mut links = Vec::new();
+        let has_markdown = |file: &str| file.ends_with(".md") || file.starts_with("scenes/");
+        for (file, text) in self.texts().filter(|(file, _)| has_markdown(file)) {
+            for (event, range) in Parser::new(text).into_offset_iter() {
+                if let Event::Start(Tag::Link { dest_url, .. }) = event
+                    && dest_url.trim_start_matches("./").starts_with('?')
+                {
+                    let line = line_at(text, range.start);
+                    links.push(LabLink { file: file.into(), line, url: dest_url.to_string() });
+                }
+            }
+        }
+        links
+    }
+
     /// The paths that the texts so far refer to. They need not exist, but none leaves the directory.
     pub fn referenced_paths(&self) -> BTreeSet<String> {
         let mut paths = BTreeSet::new();

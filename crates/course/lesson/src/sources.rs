@@ -40,6 +40,8 @@ pub struct Sources {
     pub(crate) original_paths: BTreeMap<String, String>,
     /// The author's other files.
     pub unread: Vec<Unread>,
+    /// The files come from a link, which must open although the checks have become stricter.
+    pub is_from_link: bool,
 }
 
 impl Sources {
@@ -100,17 +102,13 @@ impl Sources {
         }
     }
 
-    /// Reads only the drills. `warn` gets the faults of the files that are left out.
+    /// Reads only the drills.
     ///
     /// # Errors
     /// All problems of their files.
-    pub fn compile_drills(
-        &self,
-        warn: impl FnMut(Problem),
-    ) -> Result<Vec<drills::Pattern>, Vec<Problem>> {
+    pub fn compile_drills(&self) -> Result<Vec<drills::Pattern>, Vec<Problem>> {
         let mut problems = crate::validate::Problems::default();
-        let patterns = crate::drill_files::compile_drills(&self.files, &mut problems);
-        problems.take_warnings().into_iter().for_each(warn);
+        let patterns = crate::drill_files::compile_drills(self, &mut problems);
         let problems = problems.into_sorted();
         if problems.is_empty() { Ok(patterns) } else { Err(problems) }
     }

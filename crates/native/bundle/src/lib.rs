@@ -170,6 +170,7 @@ fn build_lessons(root: &Path, sources: &mut Files) -> Result<Vec<(String, String
     };
     let shared: Vec<_> = course.texts().filter(|(path, _)| is_shared(path)).collect();
     sources.insert("course-built-in.json".into(), serde_json::to_vec(&shared)?);
+    fill_in_course_limits(sources)?;
     let (bundle, indexes, problems) = publish::build_strictly(&course);
     if !problems.is_empty() {
         let lines = Vec::from_iter(problems.iter().map(|it| {
@@ -194,6 +195,17 @@ fn build_lessons(root: &Path, sources: &mut Files) -> Result<Vec<(String, String
     boot::describe_build(root, &course.compile(), &indexes, sources)?;
     println!("   {} lessons and languages", lessons.len());
     Ok(lessons)
+}
+
+/// The page stops reading a course that is too large before its compiler has loaded.
+fn fill_in_course_limits(sources: &mut Files) -> Result<()> {
+    const PLACEHOLDER: &str = "{ files: 0, bytes: 0 }";
+    let script = sources.get_mut("course-check.js").context("web/course-check.js is missing")?;
+    let parts = std::str::from_utf8(script)?.split_once(PLACEHOLDER);
+    let (before, after) = parts.context("web/course-check.js lacks the placeholder of LIMITS")?;
+    let publish::Limits { files, bytes } = publish::PAGE_LIMITS;
+    *script = format!("{before}{{ files: {files}, bytes: {bytes} }}{after}").into();
+    Ok(())
 }
 
 /// `index.html`, the style sheets and the assets directly in `web/`.

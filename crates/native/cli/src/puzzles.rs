@@ -12,7 +12,7 @@ use lesson::{Problem, Sources};
 
 use crate::args;
 use crate::lessons::{describe_problem, print_unread};
-use crate::output::outln;
+use crate::output::{count, outln};
 
 const EXAMPLES: &str = "\
 A puzzle passes if its solution wins, delivering every message in order does not, and the solution
@@ -158,7 +158,7 @@ fn list_commands(plan: &Plan) -> Vec<String> {
 }
 
 /// Prints a line for each wanted puzzle file, and returns how many have passed and failed.
-pub(crate) fn check(
+fn check(
     root: &str,
     sources: &Sources,
     is_wanted: impl Fn(&str) -> bool,
@@ -169,10 +169,7 @@ pub(crate) fn check(
     let mut failed = 0;
     for (file, _) in sources.texts().filter(|(file, _)| is_wanted(file)) {
         let mut transcript = String::new();
-        let result = sources.compile_puzzle(file).and_then(|puzzle| {
-            let problem = |text| Problem { file: file.into(), line: 0, text };
-            prove(&judge, &puzzle, &mut transcript).map_err(problem)
-        });
+        let result = prove_file(&judge, sources, file, &mut transcript);
         if shows_moves {
             outln!("{transcript}")?;
         }
@@ -180,6 +177,17 @@ pub(crate) fn check(
         outln!("{}", result.unwrap_or_else(|problem| describe_problem(root, sources, &problem)))?;
     }
     Ok((passed, failed))
+}
+
+/// Like [`prove`], for one of the sources.
+pub(crate) fn prove_file(
+    judge: &Lab,
+    sources: &Sources,
+    file: &str,
+    transcript: &mut String,
+) -> Result<String, Problem> {
+    let proved = prove(judge, &sources.compile_puzzle(file)?, transcript);
+    proved.map_err(|text| Problem { file: file.into(), line: 0, text })
 }
 
 /// Returns a line about the puzzle, or its first defect.
@@ -195,7 +203,7 @@ fn prove(judge: &Lab, puzzle: &Puzzle, transcript: &mut String) -> Result<String
         }
         number += 1;
     })?;
-    let summary = format!("{}: {} moves", puzzle.id, puzzle.solution.len());
+    let summary = format!("{}: {}", puzzle.id, count(puzzle.solution.len(), "move"));
     let Some(payoff) = payoff else { return Ok(summary) };
     let last = payoff.boards.last().and_then(|board| board.moves.last());
     transcript.extend(

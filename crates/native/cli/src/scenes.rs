@@ -75,6 +75,22 @@ pub(crate) fn start(scene: &frame::Scene, terminal: bool) -> Result<Session> {
     Ok(session)
 }
 
+/// Checks that no command of the scene's start script fails. [`start`] sees only the last one.
+///
+/// # Errors
+/// The commands that fail.
+pub(crate) fn check_each_command(scene: &Scene) -> Result<(), Vec<Problem>> {
+    // `check` reports a cluster that does not start.
+    let Some(script) = scene.scene.opening() else { return Ok(()) };
+    let Ok(session) = Session::boot(scene.scene.options.clone(), true) else { return Ok(()) };
+    let failures = start_script::describe_failures(session.cluster, &script);
+    if failures.is_empty() {
+        return Ok(());
+    }
+    let text = format!("the start script fails:{failures}{}", start_script::ADVICE);
+    Err(vec![Problem { file: scene.file(), line: scene.start_line, text }])
+}
+
 /// Checks the scene's `holds` conditions and returns the virtual seconds until they held. It uses a
 /// session of its own, because checking can advance the clock.
 ///

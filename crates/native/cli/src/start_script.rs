@@ -1,65 +1,82 @@
-//! Explains why the start script of a scene or a lesson failed.
+//! Runs the start script of a scene, a lesson or a drill, and finds the commands that fail.
 
+use frame::CTRL_C;
 use lab::{InProcess, LabEvent, Micros};
 
-use crate::session::{CONSOLE, SECOND_US};
+use crate::session::SECOND_US;
 
 const COMMAND_TIMEOUT_US: Micros = 300 * SECOND_US;
-/// The last ones are reported, since they decide the script's status.
+/// The first ones are reported, since later ones usually follow from them.
 const FAILURES_MAX: usize = 3;
 const OUTPUT_LINES_MAX: usize = 10;
+const STATUS_NOT_FOUND: i32 = 127;
 
-/// Runs a script command by command in a new session. Returns the commands that fail, with their
-/// statuses and output, as indented lines that each start with a line break.
-pub(crate) fn describe_failures(mut session: InProcess, script: &str) -> String {
+pub(crate) const ADVICE: &str = "\n  If a command is meant to fail, add `|| true`.";
+
+/// Enters the lines. Returns the commands that have failed, with their statuses and output, as
+/// indented lines that each start with a line break.
+///
+/// # Errors
+/// A line does not end.
+pub(crate) fn run(session: &mut InProcess, lines: &[String]) -> Result<String, String> {
     let mut failures = Vec::new();
-    let mut command = Vec::new();
-    for line in script.lines() {
-        command.push(line);
-        let failure = match enter_line(&mut session, line) {
-            LineOutcome::Incomplete => continue,
-            LineOutcome::Ended(0, _) => None,
-            LineOutcome::Ended(status, output) => {
-                Some((format!("exited with status {status}"), output))
-            }
-            LineOutcome::Running => Some(("did not end".into(), String::new())),
-        };
-        let first = std::mem::take(&mut command)[0];
-        let Some((result, output)) = failure else { continue };
-        let lines: Vec<&str> = output.lines().filter(|line| !line.trim().is_empty()).collect();
-        let tail = lines[lines.len().saturating_sub(OUTPUT_LINES_MAX)..].iter();
-        let tail: String = tail.map(|line| format!("\n    {line}")).collect();
-        failures.push(format!("\n  `{first}` {result}{tail}"));
-        if session.lab().prompt(CONSOLE).1.is_busy {
-            break;
+    // The lines of the command that is being entered.
+    let mut first = 0;
+    let mut last = 0;
+    let entered = session.enter_observed(lines, COMMAND_TIMEOUT_US, &mut |_, events| {
+        last += usize::from(events.is_none());
+        for event in events.into_iter().flatten() {
+            let LabEvent::Done { code, output, report, .. } = event else { continue };
+            let hidden = report.as_ref().and_then(|it| it.hidden_failure.clone());
+            let command = &lines[first.min(last)..=last];
+            first = last + 1;
+            let result = describe_failure(command, *code, hidden);
+            failures.extend(result.map(|it| format!("\n  {it}{}", indent_end(output))));
+        }
+        Ok(())
+    });
+    failures.truncate(FAILURES_MAX);
+    match entered {
+        Ok(_) => Ok(failures.concat()),
+        // The line may be a whole fixture.
+        Err(text) => {
+            Err(format!("{}{}", text.lines().next().unwrap_or_default(), failures.concat()))
         }
     }
-    failures[failures.len().saturating_sub(FAILURES_MAX)..].concat()
 }
 
-enum LineOutcome {
-    /// The shell needs more lines, as in a here-document.
-    Incomplete,
-    Ended(i32, String),
-    Running,
+/// Like [`run`], for a script that the lab enters as a whole. That would only give the status of its
+/// last command, so this needs a session of its own.
+pub(crate) fn describe_failures(mut session: InProcess, script: &str) -> String {
+    let lines = Vec::from_iter(script.lines().map(String::from));
+    run(&mut session, &lines).unwrap_or_else(|text| format!("\n  {text}"))
 }
 
-fn enter_line(session: &mut InProcess, line: &str) -> LineOutcome {
-    drop(session.take_events());
-    let until_us = session.lab().now() + COMMAND_TIMEOUT_US;
-    if let Err(error) = session.lab_mut().try_exec(CONSOLE, line) {
-        return LineOutcome::Ended(1, error.message);
+/// `hidden` is a program that failed inside a list or a pipeline, with its status.
+fn describe_failure(
+    command: &[String],
+    status: i32,
+    hidden: Option<(String, i32)>,
+) -> Option<String> {
+    if command.last()? == CTRL_C {
+        return None;
     }
-    loop {
-        for event in session.take_events() {
-            match event {
-                LabEvent::Done { code, output, .. } => return LineOutcome::Ended(code, output),
-                LabEvent::Unfinished { .. } => return LineOutcome::Incomplete,
-                _ => {}
-            }
-        }
-        if !session.run_window(until_us) {
-            return LineOutcome::Running;
-        }
+    // A lesson enters the script of its scene as one line. The scene's own check looks inside it.
+    let is_script = command[0].contains('\n');
+    let name = command[0].lines().last()?;
+    // A loop that waits for something may fail until then, and has the status of its last round.
+    let mut words = command.iter().flat_map(|line| line.split([' ', ';', '(', '"', '\'']));
+    let is_waiting = words.any(|word| ["until", "while"].contains(&word));
+    let ends_with_wait = is_waiting && command.last()?.ends_with("done");
+    if status == STATUS_NOT_FOUND || status != 0 && !ends_with_wait {
+        return Some(format!("`{name}` exited with status {status}"));
     }
+    let (program, status) = hidden.filter(|it| it.1 == STATUS_NOT_FOUND || !is_waiting)?;
+    (!is_script).then(|| format!("in `{name}`, {program} exited with status {status}"))
+}
+
+fn indent_end(output: &str) -> String {
+    let lines: Vec<&str> = output.lines().filter(|line| !line.trim().is_empty()).collect();
+    let end = lines[lines.len().saturating_sub(OUTPUT_LINES_MAX)..].iter();
+    end.flat_map(|line| ["\n    ", line]).collect()
 }

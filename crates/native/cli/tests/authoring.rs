@@ -8,9 +8,9 @@ use serde_json::Value;
 use site::names::{hashed_name, is_hashed_name};
 
 use crate::lessons::{INDEX, MANIFEST, TEXT};
-use crate::support::{TempDir, etcd_lab, run};
+use crate::support::{TempDir, check_lessons, etcd_lab, run};
 
-/// A directory with a page in `page` and a lesson in `mine` that uses a built-in scene and fixture.
+/// A directory with a page in `page` and a lesson in `mine` that uses a built-in scene.
 fn workspace(name: &str) -> TempDir {
     let dir = TempDir::new(name);
     for path in ["page/lessons", "mine/x1"] {
@@ -26,8 +26,7 @@ fn workspace(name: &str) -> TempDir {
     dir.write("page/service-worker.js", format!("const BUILD = {build};\nrun()"));
     dir.write("page/index.html", format!("<html><head><script src=\"./{boot}\"></script></head>"));
     dir.write("mine/index.toml", INDEX);
-    let session = "scene = \"lost-quorum\"\nfixture = \"registry\"";
-    dir.write("mine/x1/lesson.toml", MANIFEST.replace("members = 1", session));
+    dir.write("mine/x1/lesson.toml", MANIFEST.replace("members = 1", "scene = \"learner\""));
     dir.write("mine/x1/en.md", TEXT.replace("One.", "![A ring](ring.gif)"));
     dir.write("mine/x1/ring.gif", "GIF89a");
     dir
@@ -80,6 +79,39 @@ fn an_export_renames_what_changed_and_replaces_only_its_own_files() {
 }
 
 #[test]
+fn an_export_writes_nothing_if_a_solution_fails_or_material_is_left_out() {
+    let drill = "[[drill]]\nid = 'd'\ntitle = 'D'\ntopic = 'ranges'\nreleases = ['3.7']\ntask = 'T'\n\
+                 hint = 'H'\nsolution = 'ls'\n[[drill.goal]]\ntext = 'G'\ncheck = 'key(a)'\n";
+    let scene = "start = \"etcdctl putt a 1\\nls\"\nholds = ['absent(a)']\ntitle.en = 'S'\nabout.en = 'S'\n";
+    for (file, text, finding) in [
+        ("x1/lesson.toml", MANIFEST.replace("key(a)==1", "key(b)"), "the solution does not pass"),
+        ("x1/en.md", TEXT.replace("One.", "[a](?lesson=nosuch)"), "there is no lesson nosuch"),
+        ("x2/lesson.toml.txt", MANIFEST.into(), "not read"),
+        ("drills/own.toml", drill.into(), "its solution does not pass"),
+        ("drills/Week1.toml", drill.replace("hint", "hnit"), "unknown field `hnit`"),
+        ("scenes/own.toml", scene.into(), "`etcdctl putt a 1` exited with status"),
+    ] {
+        let dir = workspace("refused");
+        let path = format!("mine/{file}");
+        std::fs::create_dir_all(dir.0.join(&path).parent().unwrap()).unwrap();
+        dir.write("mine/x1/lesson.toml", MANIFEST);
+        dir.write(&path, text);
+        let (code, _, error) = export(&dir, "out");
+        assert!(code == 1 && error.contains(&path) && error.contains(finding), "{file}: {error}");
+        assert!(!dir.0.join("out").exists());
+    }
+}
+
+#[test]
+fn the_check_refuses_a_course_that_is_too_large_for_the_page() {
+    let dir = workspace("large");
+    let image = std::fs::File::create(dir.0.join("mine/x1/scan.png")).unwrap();
+    image.set_len(publish::PAGE_LIMITS.bytes as u64).unwrap();
+    let (code, text) = check_lessons(&dir.0.join("mine"), &["--skip", "x1"]);
+    assert!(code == 1 && text.contains("at most 2000 files and 20 MB"), "{text}");
+}
+
+#[test]
 fn an_export_prints_the_warnings_of_a_draft_and_succeeds() {
     let dir = workspace("warnings");
     dir.write("mine/x1/en.md", TEXT.split("## debrief").next().unwrap());
@@ -117,10 +149,9 @@ fn exported_indexes(dir: &TempDir) -> (publish::Indexes, String) {
     (indexes, html.split('"').nth(1).expect("an attribute").into())
 }
 
-#[test]
-fn added_lessons_keep_the_translations_that_the_english_indexes_lack() {
-    let dir = workspace("translated");
-    let sources = publish::read(&crate::support::lessons_dir()).unwrap();
+/// Gives the page the built-in lessons, as the bundler does, and returns their indexes.
+fn add_built_in_lessons(dir: &TempDir) -> publish::Indexes {
+    let sources = publish::read(&crate::support::lessons_dir()).expect("the lessons");
     let (files, complete, _) = publish::build_on(publish::Indexes::default(), &sources);
     for file in files {
         let name = if publish::INDEXES.contains(&file.name.as_str()) {
@@ -134,26 +165,16 @@ fn added_lessons_keep_the_translations_that_the_english_indexes_lack() {
         assert!(!String::from_utf8_lossy(&english).contains(['的', 'ü']), "{index}");
         dir.write(&format!("page/{}", hashed_name(index, b"")), english);
     }
-    let words = ["export", "out", "--page", "page", "--add-lessons", "mine"];
-    let (code, _, error) = run(etcd_lab(&words).current_dir(&dir.0));
-    assert_eq!(code, 0, "{error}");
-    let (indexes, _) = exported_indexes(&dir);
-    assert!(indexes.index.lessons.starts_with(&complete.index.lessons));
-    assert_eq!(indexes.catalogue, complete.catalogue);
+    complete
 }
 
 #[test]
-fn added_lessons_join_the_built_in_ones_and_clashes_are_errors() {
+fn added_lessons_join_the_built_in_ones_with_their_translations_and_win_a_clash() {
     let dir = workspace("added");
-    assert_eq!(export(&dir, "out").0, 0);
-    assert_eq!(exported_indexes(&dir).1, "cka demonstrations incidents exams puzzles");
-    let export_with = |page: &str, flag: &str, lessons: &str, out: &str| {
-        run(etcd_lab(&["export", out, "--page", page, flag, lessons]).current_dir(&dir.0))
+    let export_added = || {
+        let words = ["export", "out", "--page", "page", "--add-lessons", "mine"];
+        run(etcd_lab(&words).current_dir(&dir.0))
     };
-    let built_in = crate::support::lessons_dir();
-    let built_in = built_in.to_str().unwrap();
-    assert_eq!(export_with("out", "--lessons", built_in, "full").0, 0);
-
     let path = "[[path]]\nid = \"mine\"\ntitle = { en = \"M\" }\nlessons = [\"v1\", \"x1\"]\n";
     let keyword = "[[keyword]]\ntext = \"xyzzy\"\nlessons = [\"v2\"]\n";
     dir.write("mine/index.toml", INDEX.replace("\"t\"", "\"keys\"") + path + keyword);
@@ -161,11 +182,17 @@ fn added_lessons_join_the_built_in_ones_and_clashes_are_errors() {
     let (code, text, _) = run(etcd_lab(&["lessons", "check", "mine"]).current_dir(&dir.0));
     assert_eq!(code, 0, "{text}");
     let (code, _, error) = export(&dir, "out");
-    assert!(code == 1 && error.contains("names lesson v1, which is in no track"), "{error}");
-    let (code, _, error) = export_with("full", "--add-lessons", "mine", "out");
-    assert_eq!(code, 0, "{error}");
+    assert!(code == 0 && error.contains("the reference to v1 is left out"), "{error}");
     let (publish::Indexes { index, contents, .. }, missing) = exported_indexes(&dir);
-    assert_eq!(missing, "");
+    assert_eq!(missing, "cka demonstrations incidents exams puzzles");
+    assert!(index.lessons[0].prerequisites.is_empty() && contents.paths[0].lessons == ["x1"]);
+
+    let complete = add_built_in_lessons(&dir);
+    let (code, _, error) = export_added();
+    assert_eq!(code, 0, "{error}");
+    let (publish::Indexes { index, contents, catalogue, .. }, missing) = exported_indexes(&dir);
+    assert!(index.lessons.iter().filter(|card| card.id != "x1").eq(&complete.index.lessons));
+    assert_eq!((&*missing, catalogue), ("", complete.catalogue));
     let at = index.lessons.iter().position(|card| card.id == "x1").unwrap();
     assert!(index.lessons[at - 1].track == "keys" && index.lessons[at + 1].track != "keys");
     assert_eq!(index.tracks.iter().filter(|track| track.id == "keys").count(), 1);
@@ -176,18 +203,13 @@ fn added_lessons_join_the_built_in_ones_and_clashes_are_errors() {
     let drills = found("context deadline exceeded").into_iter().filter(|id| *id == "no-quorum");
     assert_eq!(drills.count(), 1);
 
-    let (code, _, error) = export_with("full", "--add-lessons", built_in, "out");
-    assert_eq!(code, 1);
-    for clash in [
-        "/v1-first-key/lesson.toml:1: a built-in lesson already has the id v1; rename yours",
-        "/incidents/quota/incident.toml:1: a built-in incident already has the id quota",
-        "/exams/cka/exam.toml:1: a built-in exam already has the id cka",
-        ": a built-in path already has the id cka",
-        "/exams/etcdctl/exam.toml:1: warning: this replaces the built-in exam etcdctl",
-    ] {
-        assert!(error.contains(clash), "{clash}: {error}");
-    }
-    assert!(!error.contains("already has the id etcdctl"), "{error}");
+    std::fs::rename(dir.0.join("mine/x1"), dir.0.join("mine/v2")).unwrap();
+    dir.write("mine/index.toml", INDEX.replace("x1", "v2"));
+    let (code, _, error) = export_added();
+    let warning = "mine/v2/lesson.toml:1: warning: this replaces the built-in lesson v2";
+    assert!(code == 0 && error.contains(warning), "{error}");
+    let cards = exported_indexes(&dir).0.index.lessons.into_iter().filter(|it| it.id == "v2");
+    assert_eq!(Vec::from_iter(cards.map(|it| it.track)), ["t"]);
     let (code, _, error) = run(&mut etcd_lab(&["serve", "--lessons=a", "--add-lessons=b"]));
     assert!(code == 2 && error.contains("cannot be used with"), "{error}");
 }
@@ -203,6 +225,7 @@ impl Drop for Server {
 #[test]
 fn a_preview_follows_changes_and_keeps_the_last_good_version() {
     let dir = workspace("preview");
+    dir.write("mine/x1/lesson.toml", format!("fixture = \"registry\"\n{MANIFEST}"));
     let mut command =
         etcd_lab(&["serve", "--port=0", "--no-open", "--page=page", "--lessons=mine"]);
     let mut server = Server(command.current_dir(&dir.0).stdout(Stdio::piped()).spawn().unwrap());
@@ -264,11 +287,14 @@ fn lessons_without_an_index_are_all_checked_and_other_files_are_named() {
         format!("./README.md: not read: lessons have no file of this name\n{before}")
     );
     std::fs::remove_file(dir.0.join("README.md")).unwrap();
-    dir.write("Week 2/DE.md", "");
+    dir.write("Week 2/notes.md", "");
     let (status, out, _) = check(&[]);
-    assert!(status == 0 && out.starts_with("./Week 2/DE.md: not read: "), "{out}");
+    assert!(status == 0 && out.starts_with("./Week 2/notes.md: not read: "), "{out}");
     assert!(out.ends_with("2 lessons were run, 0 problems\n"), "{out}");
     assert_eq!(check(&["--strict"]).0, 1);
+    dir.write("Week 2/DE.md", "");
+    let (status, out, _) = check(&[]);
+    assert!(status == 1 && out.contains("./Week 2/DE.md: not read: "), "{out}");
     dir.write("Week 2/en.md", b"\n\xfc");
     assert!(check(&[]).1.contains("./Week 2/en.md:2: this line is not valid UTF-8"));
 }

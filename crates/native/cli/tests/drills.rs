@@ -21,7 +21,7 @@ text = "They are listed"
 check = "received(Range, prefix={p}, keys_only)"
 [[drill.wrong]]
 typed = "etcdctl get {p}"
-reason = "etcd received Range"
+reason = "the request is for the single key"
 "#;
 
 /// A directory with one file of drills.
@@ -74,7 +74,7 @@ fn mutations_find_a_goal_that_is_too_lax_or_judges_spelling() {
     let excuse = "excuses = { \"get: drop --keys-only\" = \"Values do no harm.\" }\n[[drill.goal]]";
     for (edits, finding) in [
         (&[][..], "1 passed, 0 failed"),
-        (&[], "is now \"the request is for the single key"),
+        (&[("the request is for", "etcd received")], "a wrong way fails otherwise"),
         (&[(", keys_only", "")], "the change \"get: drop --keys-only\" passes"),
         (&[(", keys_only", ""), ("[[drill.goal]]", excuse)], "1 of them excused"),
         (
@@ -105,14 +105,34 @@ fn a_drill_file_can_have_any_name_and_none_is_left_out_silently() {
         let drill = OWN_DRILL.replace("\"count\"", &format!("\"own-{number}\""));
         dir.write(&format!("drills/{name}.toml"), drill);
     }
+    dir.write("drills/ideas.toml", "todo = 'leases'");
+    let list = || run(etcd_lab(&["drills", "try", "--lessons"]).arg(&dir.0));
+    let (code, listed, errors) = list();
+    assert_eq!((code, listed.matches("own-").count()), (0, names.len()), "{listed}{errors}");
+    assert!(errors.contains("ideas.toml: not read"), "{errors}");
+
     dir.write("drills/own copy.toml", OWN_DRILL);
     dir.write("drills/Draft.toml", "[[drill]]\nid =");
-    dir.write("drills/ideas.toml", "todo = 'leases'");
+    let (code, _, errors) = list();
+    for finding in ["own copy.toml: another file", "Draft.toml:2: "] {
+        assert!(code == 2 && errors.contains(finding), "{finding}: {errors}");
+    }
+}
 
-    let (code, listed, errors) = run(etcd_lab(&["drills", "try", "--lessons"]).arg(&dir.0));
-    assert_eq!((code, listed.matches("own-").count()), (0, names.len()), "{listed}{errors}");
-    for finding in ["own copy.toml: warning: another file", "Draft.toml:2: warning", "ideas.toml"] {
-        assert!(errors.contains(finding), "{finding}: {errors}");
+#[test]
+fn the_check_of_a_course_runs_its_drills() {
+    let drill = OWN_DRILL.replace("hint =", "releases = ['3.7']\nhint =");
+    let fault = "drills/own.toml:1: drill count (profile 3.7, seed 1): ";
+    for (from, to, status, finding) in [
+        ("", "", 0, "1 drill was run, 0 problems\n".into()),
+        (" --keys-only", "", 1, format!("{fault}its solution does not pass")),
+        ("get {p}\"", "get {p} --keys-only --prefix\"", 1, format!("{fault}a wrong way passes")),
+        ("hint =", "setup = 'etcdctl putt a 1; ls'\nhint =", 1, format!("{fault}its set-up fails")),
+        ("single key", "moon", 0, "0 problems, 1 warning\n".into()),
+    ] {
+        let dir = course_with("course-drills", &drill.replace(from, to));
+        let (code, text) = check_lessons(&dir.0, &[]);
+        assert!(code == status && text.contains(&finding), "{to}: {text}");
     }
 }
 

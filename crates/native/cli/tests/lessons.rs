@@ -158,7 +158,7 @@ impl TestLesson {
 fn a_good_lesson_passes() {
     let (code, text) = TestLesson::new().check("good");
     assert_eq!(code, 0, "{text}");
-    assert!(text.contains("1 steps,   3 right and   2 wrong ways,  1 shown"), "{text}");
+    assert!(text.contains("1 step,    3 right and   2 wrong ways,  1 shown"), "{text}");
 }
 
 /// The fixture's keys are written first, then the start script runs, then the first step begins.
@@ -284,7 +284,7 @@ fn a_draft_with_only_a_task_a_goal_and_a_solution_is_run() {
         ..TestLesson::new()
     };
     let (code, text) = draft("etcdctl put a 1").check("draft");
-    assert!(code == 0 && text.ends_with("1 lessons were run, 0 problems, 7 warnings\n"), "{text}");
+    assert!(code == 0 && text.ends_with("1 lesson was run, 0 problems, 7 warnings\n"), "{text}");
     let (code, text) = draft("etcdctl put a 2").check("draft");
     assert!(code == 1 && text.contains("the solution does not pass"), "{text}");
 }
@@ -295,7 +295,7 @@ fn the_starter_passes_the_strict_check_and_overwrites_nothing() {
     let start = || run(etcd_lab(&["lessons", "new", "a/mine"]).current_dir(&dir.0));
     assert_eq!(start().0, 0);
     let (code, text) = check_lessons(&dir.0.join("a/mine"), &["--strict"]);
-    assert!(code == 0 && text.contains("1 lessons were run"), "{text}");
+    assert!(code == 0 && text.contains("1 lesson was run"), "{text}");
 
     dir.write("a/mine/first/en.md", "mine");
     let (code, _, errors) = start();
@@ -374,13 +374,38 @@ fn hints_and_dead_ends_must_hold_after_their_way_and_only_then() {
 }
 
 #[test]
-fn a_failing_start_script_is_reported_with_its_command_and_output() {
-    let lesson =
-        TestLesson::with_manifest_edit("members = 1", "members = 1\nstart = 'cat /nothing'");
-    let (code, text) = lesson.check("start-fails");
-    let report = "x1/lesson.toml:3: warning: the start script failed\n  \
-                  `cat /nothing` exited with status 1\n    cat: /nothing: No such file";
-    assert!(code == 0 && text.contains(report), "{text}");
+fn any_command_of_a_start_script_that_fails_is_reported_with_its_output() {
+    for (start, report) in [
+        (
+            "cat /nothing\\nls",
+            "`cat /nothing` exited with status 1\n    cat: /nothing: No such file",
+        ),
+        ("etcdctl putt b 1; ls", "in `etcdctl putt b 1; ls`, etcdctl exited with status"),
+        ("cat /nothing || true\\nuntil ls a; do cat a; touch a; done\\netcdctl watch a\\n^C", ""),
+    ] {
+        let manifest = format!("members = 1\nstart = \"{start}\"");
+        let lesson = TestLesson::with_manifest_edit("members = 1", &manifest);
+        let (code, text) = lesson.check_with("start-fails", &["--quick"]);
+        let problem = format!("x1/lesson.toml:3: the start script fails:\n  {report}");
+        assert!(
+            if report.is_empty() { code == 0 } else { code == 1 && text.contains(&problem) },
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_link_into_the_lab_must_name_something_that_exists() {
+    let sound = "?lesson=x1&step=put ?lesson=v1 ./?incident=quota&seed=2 ?exam=cka ?puzzle=figure-8 \
+                 ?drill=put-value ?scene=kubeadm ?story=2 ?seed=3 ?course=https://a.example/&lesson=b";
+    let dead = "?lesson=nosuch ?lesson=x1&step=nosuch ?incident=nosuch ?exam=nosuch ?puzzle=nosuch \
+                ?drill=nosuch ?scene=nosuch ?story=nosuch";
+    let links = sound.split(' ').chain(dead.split(' ')).flat_map(|url| ["[a](", url, ") "]);
+    let lesson = TestLesson::with_text_edit("Well done.", &String::from_iter(links));
+    let (code, text) = lesson.check_with("links", &["--quick"]);
+    let reported = text.lines().filter_map(|it| it.strip_prefix("x1/en.md:48: the link to `"));
+    let reported = Vec::from_iter(reported.filter_map(|it| it.split('`').next()));
+    assert_eq!((code, reported.join(" ")), (1, dead.into()), "{text}");
 }
 
 #[test]
@@ -391,7 +416,7 @@ fn an_unknown_lesson_or_step_is_an_error() {
     assert_eq!(code, 2);
     let (code, text) = check_lessons(&lessons_dir(), &["--lesson", "v1", "--step", "put"]);
     assert_eq!(code, 0, "{text}");
-    assert!(text.contains(" 1 steps"), "{text}");
+    assert!(text.contains(" 1 step,"), "{text}");
 }
 
 /// Whether `lessons try` passes a script.
@@ -431,7 +456,7 @@ fn an_incident_is_resolved_while_a_command_runs() {
 fn the_summary_counts_a_scenario_once() {
     let words = ["--lesson", "exams/cks/tls-policy", "--seeds", "1-2", "--quick"];
     let (_, text) = check_lessons(&lessons_dir(), &words);
-    assert!(text.ends_with("\n1 lessons were run, 0 problems\n"), "{text}");
+    assert!(text.ends_with("\n1 lesson was run, 0 problems\n"), "{text}");
 }
 
 #[test]

@@ -15,13 +15,15 @@ fn the_lessons_and_scenes_hold() {
     let sample = sample(&ids, 6);
     let others = Vec::from_iter(ids.iter().filter(|id| !sample.contains(id)));
 
-    for (checked, skipped, depth) in [(&sample, &others, None), (&others, &sample, Some("--quick"))]
-    {
-        let skip =
-            skipped.iter().fold("incidents,exams".into(), |list: String, id| list + "," + id);
+    // The drills have their own tests, and the scenes need to run only once.
+    for (checked, skipped, depth, dirs) in [
+        (&sample, &others, None, "incidents,exams,drills"),
+        (&others, &sample, Some("--quick"), "incidents,exams,drills,scenes"),
+    ] {
+        let skip = skipped.iter().fold(dirs.into(), |list: String, id| list + "," + id);
         let options = Vec::from_iter(["--skip", &skip].into_iter().chain(depth));
         let (code, text) = check_lessons(&lessons_dir(), &options);
-        assert!(code == 0 && !text.contains(" warnings\n"), "{text}");
+        assert!(code == 0 && text.ends_with(" 0 problems\n"), "{text}");
         assert_eq!(text.matches(" right and ").count(), checked.len(), "{text}");
         assert!(text.contains("figure-8: "), "{text}");
     }
@@ -33,7 +35,7 @@ fn every_incident_and_exam_task_is_solved_by_its_solution() {
     for (dir, count_min) in [("incidents", 10), ("exams", 15)] {
         let (code, text) =
             check_lessons(&lessons_dir(), &["--lesson", dir, "--seeds", "3", "--quick"]);
-        assert!(code == 0 && !text.contains(" warnings\n"), "{text}");
+        assert!(code == 0 && text.ends_with(" 0 problems\n"), "{text}");
         assert!(text.matches(" seed 3 ").count() >= count_min, "{text}");
     }
 }

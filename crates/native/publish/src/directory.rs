@@ -1,20 +1,19 @@
 //! Reads an author's directory, zip file or single file.
 
-use std::fs;
 use std::path::Path;
 use std::time::SystemTime;
+use std::{fmt, fs, io};
 
-use anyhow::{Context, Error, Result};
+use anyhow::{Context, Result};
 use lesson::Sources;
-use lesson_files::{CourseError, CourseFiles, is_hidden};
+use lesson_files::{CourseError, CourseFiles, Limits, PAGE_LIMITS, is_hidden};
 use site::names::hashed_name;
 
 /// Enough for `exams/cka/backup/images/dark/`. It also ends a loop of symbolic links.
 const DEPTH_MAX: usize = 5;
 
 /// Far more than the page takes. They only end the reading of a directory that was named by mistake.
-const FILES_MAX: usize = 100_000;
-const BYTES_MAX: usize = 1 << 30;
+const LIMITS: Limits = Limits { files: 100_000, bytes: 1 << 30 };
 
 /// A file that can be part of a lesson. Two listings differ if a file has changed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -67,37 +66,63 @@ fn walk(root: &Path) -> Result<Vec<SourceFile>> {
     Ok(files)
 }
 
-struct ReadError(String);
+#[derive(Debug)]
+enum ReadError {
+    Course(CourseError),
+    Io(io::Error),
+}
 
 impl From<CourseError> for ReadError {
     fn from(error: CourseError) -> ReadError {
-        ReadError(match error {
-            CourseError::TooLarge => format!("more than {FILES_MAX} files or 1 GiB"),
-            CourseError::TextTooLarge => "a text file may have at most 16 MiB".into(),
-            CourseError::BadArchive => "not a zip file, or it is damaged or has a password".into(),
-        })
+        ReadError::Course(error)
     }
 }
+
+impl fmt::Display for ReadError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Course(CourseError::TooLarge) => write!(f, "the course is too large: {LIMITS}"),
+            Self::Course(CourseError::TextTooLarge) => {
+                f.write_str("a text file may have at most 16 MiB")
+            }
+            Self::Course(CourseError::BadArchive) => {
+                f.write_str("not a zip file, or it is damaged or has a password")
+            }
+            Self::Io(error) => error.fmt(f),
+        }
+    }
+}
+
+impl std::error::Error for ReadError {}
 
 /// Reads a directory, a zip file or a single puzzle.
 ///
 /// # Errors
 /// `root` or one of the files cannot be read.
 pub fn read(root: &Path) -> Result<Sources> {
-    let mut course = CourseFiles::new(FILES_MAX, BYTES_MAX);
+    Ok(collect(root, LIMITS)?.to_sources(&hashed_name))
+}
+
+/// Whether the page would refuse the course as too large. A site that is exported has no such limit.
+pub fn exceeds_page_limits(root: &Path) -> bool {
+    collect(root, PAGE_LIMITS).is_err_and(|error| {
+        matches!(error.downcast_ref(), Some(ReadError::Course(CourseError::TooLarge)))
+    })
+}
+
+fn collect(root: &Path, limits: Limits) -> Result<CourseFiles> {
+    let mut course = CourseFiles::new(limits);
     let is_archive =
         root.is_file() && root.extension().is_some_and(|it| it.eq_ignore_ascii_case("zip"));
     for SourceFile { path, size_bytes, .. } in walk(root)? {
         let file = if root.is_file() { root.into() } else { root.join(&path) };
-        let read = || fs::read(&file).map_err(|error| ReadError(error.to_string()));
+        let read = || fs::read(&file).map_err(ReadError::Io);
         let result = match size_bytes {
             _ if !is_archive => course.add(&path, size_bytes, read),
-            size if size > BYTES_MAX as u64 => Err(CourseError::TooLarge.into()),
+            size if size > limits.bytes as u64 => Err(CourseError::TooLarge.into()),
             _ => read().and_then(|bytes| Ok(course.add_archive(&path, &bytes)?)),
         };
-        result
-            .map_err(|ReadError(text)| Error::msg(text))
-            .with_context(|| file.display().to_string())?;
+        result.with_context(|| file.display().to_string())?;
     }
-    Ok(course.to_sources(&hashed_name))
+    Ok(course)
 }

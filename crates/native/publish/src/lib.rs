@@ -7,8 +7,8 @@ mod directory;
 use lesson::{BundleFile, Problem, Sources};
 use site::names::hashed_name;
 
-pub use directory::{SourceFile, list, read};
-pub use lesson_files::{DRILLS_FILE, INDEXES, Indexes, LIBRARY_FILE, compile};
+pub use directory::{SourceFile, exceeds_page_limits, list, read};
+pub use lesson_files::{DRILLS_FILE, INDEXES, Indexes, LIBRARY_FILE, Limits, PAGE_LIMITS, compile};
 
 /// The built-in page's `index` is in English only. This names its copy with all languages, to which
 /// an author's lessons are added.

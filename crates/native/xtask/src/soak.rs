@@ -191,8 +191,8 @@ fn explore(workspace: &Workspace) -> Result<()> {
 fn check_lessons(workspace: &Workspace) -> Result<()> {
     let program = lab_program(workspace)?;
     for arguments in [
-        "lessons check --seeds=1-20",
-        "lessons check --seeds=1 --mutations",
+        "lessons check --skip=drills",
+        "lessons check --seeds=1 --mutations --skip=drills",
         "drills check",
         "drills check --profile=3.3",
     ] {

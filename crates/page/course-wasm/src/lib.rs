@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use lesson::Sources;
 use lesson_data::CardText;
-use lesson_files::{CourseError, CourseFiles, Indexes};
+use lesson_files::{CourseError, CourseFiles, Indexes, PAGE_LIMITS};
 use session_format::{DecodeProblem, lesson_link};
 use wasm_bindgen::prelude::*;
 
@@ -32,17 +32,24 @@ extern "C" {
 #[wasm_bindgen]
 pub struct Compiler {
     files: CourseFiles,
+    is_from_link: bool,
     built_in: lesson::Files,
     /// The page's own indexes by file name, if the course is to be added to them.
     indexes: BTreeMap<String, Vec<u8>>,
 }
 
+impl Default for Compiler {
+    fn default() -> Compiler {
+        Compiler::new()
+    }
+}
+
 #[wasm_bindgen]
 impl Compiler {
     #[wasm_bindgen(constructor)]
-    pub fn new(files_max: usize, bytes_max: usize) -> Compiler {
-        let files = CourseFiles::new(files_max, bytes_max);
-        Compiler { files, built_in: lesson::Files::new(), indexes: BTreeMap::new() }
+    pub fn new() -> Compiler {
+        let files = CourseFiles::new(PAGE_LIMITS);
+        Compiler { files, is_from_link: false, built_in: BTreeMap::new(), indexes: BTreeMap::new() }
     }
 
     /// Adds one of [`lesson_files::INDEXES`]. With all of them, the built-in lessons stay listed.
@@ -61,6 +68,7 @@ impl Compiler {
             DecodeProblem::Newer => "LinkNewer",
             DecodeProblem::TooLarge(_) => "LinkTooLarge",
         })?;
+        self.is_from_link = true;
         for (path, bytes) in files {
             // An archive is not unpacked, because it could expand beyond the link's limit.
             let added = self.files.add(&path, bytes.len() as u64, || Ok::<_, CourseError>(bytes));
@@ -104,6 +112,7 @@ impl Compiler {
     /// Reports everything through the imports above, and returns [`Indexes::missing_content`].
     pub fn compile(&self) -> String {
         let mut sources = self.files.to_sources(&data_url);
+        sources.is_from_link = self.is_from_link;
         sources.unread.iter().for_each(|it| unread(&it.file, &it.reason.to_string()));
         self.add_built_in_to(&mut sources);
         let course = lesson_files::compile(&sources);
@@ -116,12 +125,9 @@ impl Compiler {
         let ((mut files, indexes, problems), mut warnings) = build(Indexes::default(), course);
         let mut missing = indexes.missing_content();
         if let Ok(base) = Indexes::decode(|name| self.indexes.get(name).cloned()) {
-            let ((with_built_in, all, clashes), all_warnings) =
+            let ((with_built_in, all, _), all_warnings) =
                 build(base, lesson_files::compile(&sources));
-            // A course that reuses a reserved id replaces the built-in lessons, as any other does.
-            if clashes.len() == problems.len() {
-                (files, missing, warnings) = (with_built_in, all.missing_content(), all_warnings);
-            }
+            (files, missing, warnings) = (with_built_in, all.missing_content(), all_warnings);
         }
 
         warnings.iter().for_each(|it| warning(sources.original_path(&it.file), it.line, &it.text));

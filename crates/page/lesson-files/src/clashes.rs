@@ -1,11 +1,9 @@
-//! Decides between a built-in item and an author's that have the same id.
+//! Combines an author's items with the built-in ones, whether those are kept or not.
 //!
-//! Links, saved progress and results refer to an item by its id, so an author may not take one of the
-//! reserved ids. That list never grows: a later built-in id may already be in use in an author's course,
-//! which must still load. The author's item then replaces the built-in one.
+//! The author's id always wins. Otherwise a new built-in item could break a course that is in use.
 
 use draw::library::Category;
-use lesson::{Course, Problem};
+use lesson::{Course, Problem, Sources};
 
 use crate::Indexes;
 
@@ -28,29 +26,6 @@ impl Kind {
             Kind::Path => "path",
         }
     }
-
-    fn reserves(self, id: &str) -> bool {
-        let ids = match self {
-            Kind::Lesson => {
-                "c1 c2 c3 c4 c5 c6 c7 c8 c9 d1 d2 d3 d4 d5 d6 h1 h2 h3 h4 h5 h6 h7 i1 i2 i3 k1 k2 k3 \
-                 k4 k5 k6 k7 k8 k9 k10 k11 k12 k13 k14 o1 o2 o3 o4 o5 o6 o7 o8 o9 p1 p2 p3 r1 r2 r3 \
-                 r4 r5 t1 t2 t3 t4 v1 v2 v3 v4 v5 w1 w2 w3 w4 w5"
-            }
-            Kind::Incident => {
-                "api-server-down cluster-id-mismatch corrupt-member expired-certificates \
-                 flapping-leader lost-quorum quota slow-disk stale-caches stuck-learner"
-            }
-            Kind::Exam => "cka cks",
-            Kind::Puzzle => {
-                "blind-append cloudflare deposed-commit double-vote early-read figure-8 \
-                 first-election forgotten-entry forgotten-vote isolated-leader late-commit \
-                 late-confirmation longest-log never-committed partial-partition skipped-entry \
-                 stale-candidate stale-read stuck-client two-leaders two-removals wrong-entry"
-            }
-            Kind::Path => "basics cka production",
-        };
-        ids.split(' ').any(|reserved| reserved == id)
-    }
 }
 
 /// An author's item, and the place that defines it.
@@ -61,29 +36,50 @@ struct Item {
     line: u32,
 }
 
-/// Removes one item of each clash, and adds a problem or a warning to `course`.
+/// Removes each built-in item whose id the author uses, and adds a warning to `course`.
 pub(crate) fn resolve(built_in: &mut Indexes, course: &mut Course) {
     for item in list_items(course) {
-        if !has_item(built_in, &item) {
-            continue;
-        }
-
-        let Item { kind, id, .. } = &item;
-        let report = |text| Problem { file: item.file.clone(), line: item.line, text };
-        if kind.reserves(id) {
-            remove_own(course, &item);
-            course.problems.push(report(format!(
-                "a built-in {} already has the id {id}; rename yours, \
-                 or use --lessons to replace all built-in lessons",
-                kind.name()
-            )));
-        } else {
+        if has_item(built_in, &item) {
             remove_built_in(built_in, &item);
-            course.warnings.push(report(format!(
-                "this replaces the built-in {} {id}; rename yours to keep both",
-                kind.name()
-            )));
+            let Item { kind, id, file, line } = item;
+            let kind = kind.name();
+            let text = format!("this replaces the built-in {kind} {id}; rename yours to keep both");
+            course.warnings.push(Problem { file, line, text });
         }
+    }
+}
+
+/// Removes the prerequisites and the entries of paths that name a built-in lesson which `built_in`
+/// lacks, and adds a warning to `course`.
+pub(crate) fn drop_absent_lessons(built_in: &Indexes, sources: &Sources, course: &mut Course) {
+    let present = built_in.lesson_ids();
+    let is_absent = |id: &String| {
+        sources.external_lessons.contains(id)
+            && !present.contains(id)
+            && !sources.has_text(&format!("{id}/lesson.toml"))
+    };
+    let Course { index, catalogue, outline, warnings, .. } = course;
+    let mut drop_from = |ids: &mut Vec<String>, file: String, line| {
+        for id in ids.extract_if(.., |id| is_absent(id)) {
+            let text = format!(
+                "where this course replaces the built-in lessons, the reference to {id} is left out"
+            );
+            warnings.push(Problem { file: file.clone(), line, text });
+        }
+    };
+    for card in &mut index.lessons {
+        drop_from(&mut card.prerequisites, format!("{}/lesson.toml", card.id), 1);
+    }
+    for path in &mut outline.paths {
+        drop_from(&mut path.lessons, "index.toml".into(), path.line);
+        path.chapters.iter_mut().for_each(|it| it.lessons.retain(|id| !is_absent(id)));
+        path.chapters.retain(|it| !it.lessons.is_empty());
+    }
+    outline.paths.retain(|path| !path.lessons.is_empty());
+    let tasks = catalogue.exams.iter_mut().flat_map(|it| it.all_tasks_mut());
+    let incidents = catalogue.incidents.iter_mut().map(|it| &mut it.scenario);
+    for scenario in incidents.chain(tasks.map(|it| &mut it.scenario)) {
+        scenario.lessons.retain(|id| !is_absent(id));
     }
 }
 
@@ -115,23 +111,6 @@ fn has_item(Indexes { index, catalogue, contents, .. }: &Indexes, item: &Item) -
         Kind::Exam => catalogue.exam(&item.id).is_some(),
         Kind::Puzzle => catalogue.puzzles.iter().any(|puzzle| puzzle.id == item.id),
         Kind::Path => contents.paths.iter().any(|path| path.id == item.id),
-    }
-}
-
-fn remove_own(course: &mut Course, Item { kind, id, file, .. }: &Item) {
-    let Course { index, catalogue, outline, lessons, scenarios, .. } = course;
-    match kind {
-        Kind::Lesson => {
-            index.lessons.retain(|card| card.id != *id);
-            lessons.retain(|lesson| lesson.manifest != *file);
-        }
-        Kind::Incident => {
-            catalogue.incidents.retain(|incident| incident.scenario.id != *id);
-            scenarios.retain(|scenario| scenario.dir != format!("incidents/{id}"));
-        }
-        Kind::Exam => catalogue.exams.retain(|exam| exam.id != *id),
-        Kind::Puzzle => catalogue.puzzles.retain(|puzzle| puzzle.id != *id),
-        Kind::Path => outline.paths.retain(|path| path.id != *id),
     }
 }
 
@@ -173,23 +152,22 @@ mod tests {
     }
 
     #[test]
-    fn a_reserved_id_is_refused_and_a_later_one_gives_way() {
+    fn an_authors_id_wins_and_built_in_items_stop_referring_to_it() {
         let mut built_in = Indexes::default();
         built_in.index.lessons = cards(["v1", "new", "v2"], "built-in");
         let lessons = vec!["v1".into(), "new".into()];
         built_in.contents.paths.push(draw::library::Path { lessons, ..Default::default() });
         let mut course = Course::default();
-        course.index.lessons = cards(["v1", "new", "mine"], "own");
+        course.index.lessons = cards(["v1", "own", "mine"], "own");
 
         resolve(&mut built_in, &mut course);
 
         let ids = |cards: &[LessonCard]| Vec::from_iter(cards.iter().map(|it| it.id.clone()));
-        assert_eq!(ids(&built_in.index.lessons), ["v1", "v2"]);
-        assert_eq!(ids(&course.index.lessons), ["new", "mine"]);
-        assert_eq!(built_in.index.lessons[1].prerequisites, ["v1"]);
-        assert_eq!(built_in.contents.paths[0].lessons, ["v1"]);
-        let files = |all: &[Problem]| Vec::from_iter(all.iter().map(|it| it.file.clone()));
-        assert_eq!(files(&course.problems), ["v1/lesson.toml"]);
-        assert_eq!(files(&course.warnings), ["new/lesson.toml"]);
+        assert_eq!(ids(&built_in.index.lessons), ["new", "v2"]);
+        assert_eq!(ids(&course.index.lessons), ["v1", "own", "mine"]);
+        assert_eq!(built_in.index.lessons[1].prerequisites, ["new"]);
+        assert_eq!(built_in.contents.paths[0].lessons, ["new"]);
+        let warned = Vec::from_iter(course.warnings.iter().map(|it| &it.file));
+        assert!(course.problems.is_empty() && warned == ["v1/lesson.toml"], "{warned:?}");
     }
 }

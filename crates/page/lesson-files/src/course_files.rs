@@ -1,6 +1,7 @@
 //! Collects an author's files and unpacks zip files, within limits.
 
 use std::collections::BTreeMap;
+use std::fmt;
 
 use lesson::Sources;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
@@ -10,6 +11,22 @@ use rawzip::{CompressionMethod, ZipArchive};
 const NAMES_PER_FILE: usize = 10;
 /// Compiling a text takes many times its size in memory.
 const TEXT_BYTES_MAX: u64 = 16 << 20;
+
+/// The most that the page takes of a course. The bundler copies it into `web/course-check.js`.
+pub const PAGE_LIMITS: Limits = Limits { files: 2000, bytes: 20 << 20 };
+
+/// For the files that a course may use, all together. A zip file has the same limit.
+#[derive(Clone, Copy, Debug)]
+pub struct Limits {
+    pub files: usize,
+    pub bytes: usize,
+}
+
+impl fmt::Display for Limits {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "it may have at most {} files and {} MB in all", self.files, self.bytes >> 20)
+    }
+}
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum CourseError {
@@ -27,12 +44,12 @@ pub struct CourseFiles {
 }
 
 impl CourseFiles {
-    pub fn new(files_max: usize, bytes_max: usize) -> CourseFiles {
+    pub fn new(limits: Limits) -> CourseFiles {
         CourseFiles {
             files: BTreeMap::new(),
-            names_max: files_max.saturating_mul(NAMES_PER_FILE),
-            files_left: files_max,
-            bytes_left: bytes_max as u64,
+            names_max: limits.files.saturating_mul(NAMES_PER_FILE),
+            files_left: limits.files,
+            bytes_left: limits.bytes as u64,
         }
     }
 
@@ -128,14 +145,23 @@ mod tests {
     use super::*;
 
     fn count_unread(paths: &str) -> Result<usize, CourseError> {
-        let mut files = CourseFiles::new(3, 100);
+        let mut files = CourseFiles::new(Limits { files: 3, bytes: 100 });
         paths.split(',').try_for_each(|path| files.add(path, 1, || Ok(Vec::new())))?;
         Ok(files.to_sources(&|name, _| name.into()).unread.len())
     }
 
+    /// The page's sentence is translated as a whole, so it cannot take the numbers from here.
+    #[test]
+    fn the_page_states_its_limits() {
+        let Limits { files, bytes } = PAGE_LIMITS;
+        let sentence = format!("A course can have {files} files and {} MB in all", bytes >> 20);
+        let script = include_str!("../../../../web/course-check.js");
+        assert!(script.replace(",000", "000").contains(&sentence));
+    }
+
     #[test]
     fn a_text_over_the_limit_is_refused() {
-        let add = |size| CourseFiles::new(3, 1 << 30).add("a/en.md", size, || Ok(Vec::new()));
+        let add = |size| CourseFiles::new(PAGE_LIMITS).add("a/en.md", size, || Ok(Vec::new()));
         assert_eq!(
             [add(TEXT_BYTES_MAX), add(TEXT_BYTES_MAX + 1)],
             [Ok(()), Err(CourseError::TextTooLarge)]
@@ -148,7 +174,7 @@ mod tests {
         assert_eq!(count_unread("a/lesson.toml,a/1.mp4,a/2.mp4,a/3.mp4,a/lesson.toml"), Ok(4));
         assert_eq!(count_unread("a/en.md,b/en.md,c/en.md,d/en.md"), Err(CourseError::TooLarge));
         assert_eq!(
-            CourseFiles::new(3, 100).add_archive("a.zip", b""),
+            CourseFiles::new(Limits { files: 3, bytes: 100 }).add_archive("a.zip", b""),
             Err(CourseError::BadArchive)
         );
     }

@@ -9,7 +9,7 @@ mod library;
 
 use lesson::{BundleFile, Course, Problem, Sources};
 
-pub use course_files::{CourseError, CourseFiles, is_hidden};
+pub use course_files::{CourseError, CourseFiles, Limits, PAGE_LIMITS, is_hidden};
 pub use indexes::Indexes;
 pub use library::FILE as LIBRARY_FILE;
 
@@ -41,6 +41,7 @@ pub fn build(
     name: &dyn Fn(&str, &[u8]) -> String,
     warn: &mut dyn FnMut(Problem),
 ) -> (Vec<BundleFile>, Indexes, Vec<Problem>) {
+    clashes::drop_absent_lessons(&base, sources, &mut course);
     clashes::resolve(&mut base, &mut course);
     course.warnings.drain(..).for_each(warn);
     course.drills = base.drills_with(course.drills);

@@ -7,14 +7,15 @@ use anyhow::{Result, bail};
 use clap::ArgMatches;
 use drills::Pattern;
 use frame::{Drill, PROFILES_COMPARED};
-use lab::{InProcess, Micros, attempt_drill, begin_drill, format_unmet_goals};
+use lab::{InProcess, Lab, Micros, attempt_drill, begin_drill, format_unmet_goals};
 use proto::Profile;
 use serde::{Deserialize, Serialize};
 
+use crate::lessons::Depth;
 use crate::mutations::{Setting, mutate};
-use crate::output::{Progress, errln, outln};
-use crate::session::SECOND_US;
-use crate::{args, fork};
+use crate::output::{Progress, count, outln};
+use crate::session::{LEADER_TIMEOUT_US, SECOND_US};
+use crate::{args, fork, start_script};
 
 /// The seeds that are used without `--seed`. Only the first runs the mutations.
 const SEEDS: [u64; 3] = [1, 2, 3];
@@ -23,9 +24,24 @@ pub(super) const LINE_US_MAX: Micros = 120 * SECOND_US;
 /// than the solution took.
 const CHANGE_EXTRA_US: Micros = 10 * SECOND_US;
 
-/// Earlier versions gave reasons with these words, and an author's wrong answers may expect them.
-const FORMER_REASONS: [&str; 6] =
-    ["etcd received", "etcd refused", "you ran", "asks for", "not just the", "not yet the request"];
+/// Something that is wrong with a drill.
+pub(crate) struct Fault {
+    pub(crate) text: String,
+    /// The release and the seed, in brackets after a space. Empty if it concerns no single run.
+    pub(crate) run: String,
+    /// The drill works, but its own tests are incomplete or outdated.
+    pub(crate) is_editorial: bool,
+}
+
+impl Fault {
+    fn new(text: String) -> Fault {
+        Fault { text, run: String::new(), is_editorial: false }
+    }
+
+    fn editorial(text: String) -> Fault {
+        Fault { is_editorial: true, ..Fault::new(text) }
+    }
+}
 
 #[derive(Default)]
 struct Counts {
@@ -54,38 +70,12 @@ pub(super) fn run(matches: &ArgMatches, patterns: &[&Pattern]) -> Result<u8> {
     let seed = matches.get_one::<u64>("seed").filter(|seed| **seed != 0);
     let seeds = seed.map_or(SEEDS.to_vec(), |seed| vec![*seed]);
     let only = args::optional_text(matches, "profile");
-    let mutates = !matches.get_flag("quick");
+    let depth = if matches.get_flag("quick") { Depth::AllWays } else { Depth::Mutations };
     let progress = Progress::bar(patterns.len() as u64, "drills");
     let mut counts = Counts::default();
-
     for pattern in patterns {
-        let mut releases = Vec::from_iter(pattern.releases.iter().map(String::as_str));
-        releases.retain(|it| only.map_or(PROFILES_COMPARED.contains(it), |only| only == *it));
-        // A drill for 3.3 alone would never be checked.
-        if releases.is_empty() && only.is_none() {
-            releases.push(pattern.choose_release(""));
-        }
-        let mut needed_excuses = BTreeSet::new();
-
-        for (seed, release) in
-            seeds.iter().flat_map(|seed| releases.iter().map(move |it| (*seed, *it)))
-        {
-            let mutates = mutates && seed == seeds[0];
-            let faults = Trial::begin(pattern, seed, release).map_or_else(
-                |error| vec![error],
-                |it| it.find_faults(mutates, &mut counts, &mut needed_excuses),
-            );
-            for fault in &faults {
-                outln!("FAILED  {} (profile {release}, seed {seed}): {fault}", pattern.id)?;
-            }
-            counts.passed += usize::from(faults.is_empty());
-            counts.failed += usize::from(!faults.is_empty());
-        }
-
-        let needless = pattern.excuses.keys().filter(|name| !needed_excuses.contains(*name));
-        for name in needless.filter(|_| mutates && only.is_none()) {
-            outln!("FAILED  {}: no mutation needs the excuse {name:?}", pattern.id)?;
-            counts.failed += 1;
+        for Fault { text, run, .. } in run_trials(pattern, &seeds, only, depth, &mut counts) {
+            outln!("FAILED  {}{run}: {text}", pattern.id)?;
         }
         progress.advance();
     }
@@ -100,12 +90,77 @@ pub(super) fn run(matches: &ArgMatches, patterns: &[&Pattern]) -> Result<u8> {
         outln!("{}\t{:?}\t{kind}\t{feedback}\t{}", it.drill, it.typed, it.reasons)?;
     }
     let vague = rejected.iter().filter(|it| it.is_vague).count();
-    outln!("{vague} of {} rejected answers get feedback that names no difference", rejected.len())?;
+    outln!("Rejected answers whose feedback names no difference: {vague} of {}", rejected.len())?;
     outln!(
-        "{passed} passed, {failed} failed; {wrong} wrong answers rejected; {equivalents} equivalents \
-         and {changes} changes tried, {excused} of them excused"
+        "{passed} passed, {failed} failed; {} rejected; {} and {} tried, {excused} of them excused",
+        count(wrong, "wrong answer"),
+        count(equivalents, "equivalent"),
+        count(changes, "change"),
     )?;
     Ok(u8::from(failed > 0))
+}
+
+/// The faults of a drill in the first run that has any, for the check of a whole course.
+pub(crate) fn find_faults(pattern: &Pattern, depth: Depth) -> Vec<Fault> {
+    let seeds = if depth == Depth::SolutionOnly { &SEEDS[..1] } else { &SEEDS };
+    let mut faults = run_trials(pattern, seeds, None, depth, &mut Counts::default());
+    // The other runs mostly repeat them. A real fault takes precedence over an editorial one.
+    let first = faults.iter().min_by_key(|it| it.is_editorial).map(|it| it.run.clone());
+    faults.retain(|it| Some(&it.run) == first.as_ref());
+    faults
+}
+
+/// Runs a drill with each seed, in `only` or else in all its releases.
+fn run_trials(
+    pattern: &Pattern,
+    seeds: &[u64],
+    only: Option<&str>,
+    depth: Depth,
+    counts: &mut Counts,
+) -> Vec<Fault> {
+    let mut releases = Vec::from_iter(pattern.releases.iter().map(String::as_str));
+    releases.retain(|it| only.map_or(PROFILES_COMPARED.contains(it), |only| only == *it));
+    // A drill for 3.3 alone would never be checked.
+    if releases.is_empty() && only.is_none() {
+        releases.push(pattern.choose_release(""));
+    }
+    let mut needed_excuses = BTreeSet::new();
+    let mut all = Vec::new();
+
+    for (&seed, &release) in seeds.iter().flat_map(|seed| releases.iter().map(move |it| (seed, it)))
+    {
+        let is_first = seed == seeds[0];
+        let depth = if depth == Depth::Mutations && !is_first { Depth::AllWays } else { depth };
+        let mut faults = Trial::begin(pattern, seed, release).map_or_else(
+            |error| vec![Fault::new(error)],
+            |it| it.find_faults(depth, counts, &mut needed_excuses),
+        );
+        if is_first && releases.last() == Some(&release) {
+            faults.extend(check_setup(&pattern.instantiate(seed), release).err().map(Fault::new));
+        }
+        counts.passed += usize::from(faults.is_empty());
+        counts.failed += usize::from(!faults.is_empty());
+        let run = format!(" (profile {release}, seed {seed})");
+        all.extend(faults.into_iter().map(|it| Fault { run: run.clone(), ..it }));
+    }
+
+    let needless = pattern.excuses.keys().filter(|name| !needed_excuses.contains(*name));
+    for name in needless.filter(|_| depth == Depth::Mutations && only.is_none()) {
+        all.push(Fault::editorial(format!("no mutation needs the excuse {name:?}")));
+        counts.failed += 1;
+    }
+    all
+}
+
+/// Checks that no command of the set-up fails.
+fn check_setup(drill: &Drill, release: &str) -> Result<(), String> {
+    let lab = Lab::try_new(drill.session_options(release)).map_err(|it| it.to_string())?;
+    let mut session = InProcess::new(lab);
+    session.run_to_first_leader(LEADER_TIMEOUT_US)?;
+    match start_script::describe_failures(session, drill.setup_in(release)) {
+        failures if failures.is_empty() => Ok(()),
+        failures => Err(format!("its set-up fails:{failures}{}", start_script::ADVICE)),
+    }
 }
 
 /// One drill with one seed in one release, and its session after the set-up.
@@ -156,15 +211,21 @@ impl<'p> Trial<'p> {
 
     fn find_faults(
         mut self,
-        mutates: bool,
+        depth: Depth,
         counts: &mut Counts,
         needed_excuses: &mut BTreeSet<String>,
-    ) -> Vec<String> {
+    ) -> Vec<Fault> {
         let pattern = self.pattern;
         if let Some(Rejection { reasons, .. }) = self.attempt(&pattern.solution, LINE_US_MAX) {
-            return vec![format!("its solution does not pass: {reasons}")];
+            return vec![Fault::new(format!("its solution does not pass: {reasons}"))];
+        }
+        if depth == Depth::SolutionOnly {
+            return Vec::new();
         }
         let mut faults = self.check_listed_answers(counts);
+        if depth == Depth::AllWays {
+            return faults;
+        }
 
         let profile = Profile::parse(self.release).expect("the file's releases are valid");
         let setting = Setting {
@@ -175,7 +236,7 @@ impl<'p> Trial<'p> {
         // The solution's own duration bounds that of its changes.
         let (_, took_us) =
             super::coverage::run_solution(&self.drill, self.release).unwrap_or_default();
-        for mutation in mutate(&pattern.solution, setting).into_iter().filter(|_| mutates) {
+        for mutation in mutate(&pattern.solution, setting) {
             let timeout_us =
                 if mutation.is_equivalent { LINE_US_MAX } else { took_us + CHANGE_EXTRA_US };
             let feedback = self.attempt(&mutation.text, timeout_us);
@@ -190,31 +251,33 @@ impl<'p> Trial<'p> {
                 counts.excused += 1;
                 needed_excuses.insert(name);
             } else if let Some(Rejection { reasons, .. }) = feedback {
-                faults
-                    .push(format!("the equivalent {name:?} fails: {:?}: {reasons}", mutation.text));
+                let text = format!("the equivalent {name:?} fails: {:?}: {reasons}", mutation.text);
+                faults.push(Fault::new(text));
             } else {
-                faults.push(format!("the change {name:?} passes: {:?}", mutation.text));
+                faults.push(Fault::new(format!("the change {name:?} passes: {:?}", mutation.text)));
             }
         }
         faults
     }
 
     /// Runs the alternatives, the wrong answers and the faulty command of a repair.
-    fn check_listed_answers(&mut self, counts: &mut Counts) -> Vec<String> {
+    fn check_listed_answers(&mut self, counts: &mut Counts) -> Vec<Fault> {
         let pattern = self.pattern;
         let mut faults = Vec::new();
         for typed in &pattern.alternatives {
             let feedback = self.attempt(typed, LINE_US_MAX);
             faults.extend(
-                feedback.map(|it| format!("an alternative fails: {typed:?}: {}", it.reasons)),
+                feedback.map(|it| {
+                    Fault::new(format!("an alternative fails: {typed:?}: {}", it.reasons))
+                }),
             );
         }
         if !pattern.code.is_empty() && self.attempt(&pattern.code, CHANGE_EXTRA_US).is_none() {
-            faults.push("its code passes unchanged".into());
+            faults.push(Fault::new("its code passes unchanged".into()));
         }
 
         if pattern.wrong_attempts.is_empty() {
-            faults.push("it has no wrong way".into());
+            faults.push(Fault::editorial("it has no wrong way".into()));
         }
         let values = pattern.values(self.drill.seed);
         let mut unshown = Vec::from_iter(
@@ -224,26 +287,22 @@ impl<'p> Trial<'p> {
             let typed = &wrong.typed;
             let reason = values.fill_placeholders(&wrong.reason);
             let Some(rejection) = self.attempt(typed, LINE_US_MAX) else {
-                faults.push(format!("a wrong way passes: {typed:?}"));
+                faults.push(Fault::new(format!("a wrong way passes: {typed:?}")));
                 continue;
             };
             let got = &rejection.reasons;
-            let is_former =
-                !got.contains(&reason) && FORMER_REASONS.iter().any(|it| reason.contains(it));
-            if is_former {
-                errln!("warning: {}: the reason {reason:?} is now {got:?}", pattern.id);
-            }
-            if !(is_former || got.contains(&reason)) || got.contains("does not end") {
-                faults.push(format!(
+            if !got.contains(&reason) || got.contains("does not end") {
+                faults.push(Fault::editorial(format!(
                     "a wrong way fails otherwise: {typed:?}: {got:?} without {reason:?}"
-                ));
+                )));
             } else {
                 counts.wrong += 1;
             }
             unshown.retain(|text| !rejection.feedback.iter().any(|it| it.starts_with(text)));
             counts.rejected.push(rejection);
         }
-        faults.extend(unshown.iter().map(|it| format!("no wrong way makes the mistake {it:?}")));
+        let describe = |it| Fault::editorial(format!("no wrong way makes the mistake {it:?}"));
+        faults.extend(unshown.iter().map(describe));
         faults
     }
 }

@@ -12,8 +12,9 @@ use drills::Pattern;
 use etcdctl::outline::Api;
 
 use crate::args;
-use crate::lessons::{describe_problem, describe_unread, describe_warning};
+use crate::lessons::{describe_problem, describe_unread};
 use crate::output::{errln, outln};
+pub(crate) use check::{Fault, find_faults};
 
 const CHECK_EXAMPLES: &str = "\
 Examples:
@@ -106,11 +107,15 @@ fn load_patterns(dir: Option<&str>) -> Result<Vec<Pattern>> {
     let sources = publish::read(Path::new(dir))?;
     let mut unread = sources.unread.clone();
     unread.retain(|it| it.file.contains("drills/"));
-    for line in describe_unread(dir, &unread) {
+    let lines = describe_unread(dir, &unread);
+    if unread.iter().any(|it| it.is_material) {
+        bail!(lines.join("\n"));
+    }
+    for line in lines {
         errln!("{line}");
     }
 
-    match sources.compile_drills(|it| errln!("{}", describe_warning(dir, &sources, &it))) {
+    match sources.compile_drills() {
         Ok(patterns) if patterns.is_empty() => Err(anyhow!("{dir} has no drills")),
         Ok(patterns) => Ok(patterns),
         Err(problems) => {

@@ -60,8 +60,6 @@ pub(crate) struct Report {
     pub(crate) virtual_us: Micros,
     /// The standards of the built-in course that are missed.
     pub(crate) warnings: Vec<Problem>,
-    /// A lesson may intend it, so it never fails the check.
-    pub(crate) start_failure: Option<Problem>,
 }
 
 /// Runs every step, or the one that is named.
@@ -116,11 +114,13 @@ pub(crate) fn verify_lesson(
             None => format!("lesson {id} has no steps"),
         });
     }
-    if prover.has_start_failed.get() {
-        let failures = start_script::describe_failures(prover.boot()?, &lesson.start.join("\n"));
-        let text = format!("warning: the start script failed{failures}");
-        let file = compiled.manifest.clone();
-        report.start_failure = Some(Problem { file, line: compiled.start_line, text });
+    let failures = prover.start_failures.take();
+    if !failures.is_empty() {
+        let text = format!("the start script fails:{failures}{}", start_script::ADVICE);
+        problems.insert(
+            0,
+            Problem { file: compiled.manifest.clone(), line: compiled.start_line, text },
+        );
     }
     Ok((report, problems))
 }
@@ -149,7 +149,8 @@ struct Verifier<'p> {
     guidance: &'p [Guidance],
     grading: Grading,
     line_timeout_us: Micros,
-    has_start_failed: Cell<bool>,
+    /// As [`start_script::run`] describes them.
+    start_failures: Cell<String>,
 }
 
 /// The result of one attempt at a step.
@@ -216,7 +217,7 @@ impl Verifier<'_> {
             guidance,
             grading,
             line_timeout_us: WAY_TIMEOUT_US,
-            has_start_failed: Cell::new(false),
+            start_failures: Cell::default(),
         })
     }
 
@@ -623,9 +624,9 @@ impl Verifier<'_> {
     /// Creates a session in which all steps before `at` are solved.
     fn session_before_step(&self, at: usize) -> Result<InProcess, String> {
         let mut session = self.boot()?;
-        let status = enter_lines(&mut session, &self.lesson.start)
+        let failures = start_script::run(&mut session, &self.lesson.start)
             .map_err(|text| format!("the start script: {text}"))?;
-        self.has_start_failed.set(status != 0);
+        self.start_failures.set(failures);
         for (earlier, step) in self.lesson.steps.iter().enumerate().take(at) {
             begin_step(&mut session, step)?;
             let outcome = self.run_attempt(&mut session, earlier, &step.solution)?;

@@ -13,6 +13,7 @@ use clap::{Arg, ArgMatches, Command, ValueHint};
 
 use super::{INDEX, OwnLessons, Page, SERVICE_WORKER};
 use crate::args;
+use crate::lessons::check_for_export;
 use crate::output::{errln, outln};
 
 const FILE_LIST: &str = "etcd-lab-export.txt";
@@ -21,6 +22,7 @@ const LICENCE: &str = include_str!("../../../../../LICENSE");
 
 const EXAMPLES: &str = "\
 OUT must be new, empty or an earlier export. Copy it to any static host, under any path.
+Your own lessons are run first. If one of their solutions fails, nothing is written.
 
 Examples:
   etcd-lab export site --view simple
@@ -46,8 +48,11 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let mut page = Page::from_args(matches)?;
     if let Some(own) = OwnLessons::from_args(matches) {
         let (changed, problems) = page.with_lessons(own)?;
-        if !problems.is_empty() {
-            errln!("{}\netcd-lab export: nothing was written", problems.join("\n"));
+        for problem in &problems {
+            errln!("{problem}");
+        }
+        if !problems.is_empty() || !check_for_export(own)? {
+            errln!("etcd-lab export: nothing was written");
             return Ok(1);
         }
         page = changed;

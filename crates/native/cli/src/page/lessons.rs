@@ -23,7 +23,7 @@ const BUILD_PREFIX: &str = "const BUILD = ";
 #[derive(Clone, Copy)]
 pub(crate) struct OwnLessons<'a> {
     pub(crate) dir: &'a str,
-    keeps_built_in: bool,
+    pub(crate) keeps_built_in: bool,
 }
 
 impl OwnLessons<'_> {
@@ -62,7 +62,8 @@ impl Page {
             Indexes::of_drills(&drills.unwrap_or_default())
         };
         let (mut sources, _) = crate::lessons::read_sources(own.dir)?;
-        sources.external_lessons = base.lesson_ids();
+        // The page may be an earlier export, with more lessons than the built-in ones.
+        sources.external_lessons.extend(base.lesson_ids());
         let dir = own.dir.trim_end_matches('/');
         let mut warn = |warning| errln!("{}", describe_warning(dir, &sources, &warning));
         let (files, indexes, problems) = publish::build_and_warn(base, &sources, &mut warn);

@@ -41,7 +41,8 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let members: u32 = args::required_value(matches, "members");
     let build = if cfg!(debug_assertions) { "debug" } else { "release" };
     outln!(
-        "etcd-lab bench: {members} members in one process, {build} build, {LOAD_VALUE_BYTES} B values,"
+        "etcd-lab bench: {} in one process, {build} build, {LOAD_VALUE_BYTES} B values,",
+        crate::output::count(members as usize, "member")
     )?;
     outln!("5 ms links and disks in virtual time; no network, no fsync, no gRPC")?;
     let options = SessionOptions { members, ..SessionOptions::default() };

@@ -10,6 +10,7 @@ const COMMAND_TIMEOUT_US: Micros = 300 * SECOND_US;
 const FAILURES_MAX: usize = 3;
 const OUTPUT_LINES_MAX: usize = 10;
 const STATUS_NOT_FOUND: i32 = 127;
+const CONDITIONS: [&str; 5] = ["[", "[[", "grep", "pgrep", "test"];
 
 pub(crate) const ADVICE: &str = "\n  If a command is meant to fail, add `|| true`.";
 
@@ -30,7 +31,7 @@ pub(crate) fn run(session: &mut InProcess, lines: &[String]) -> Result<String, S
             let hidden = report.as_ref().and_then(|it| it.hidden_failure.clone());
             let command = &lines[first.min(last)..=last];
             first = last + 1;
-            let result = describe_failure(command, *code, hidden);
+            let result = describe_failure(command, *code, output, hidden);
             failures.extend(result.map(|it| format!("\n  {it}{}", indent_end(output))));
         }
         Ok(())
@@ -56,6 +57,7 @@ pub(crate) fn describe_failures(mut session: InProcess, script: &str) -> String 
 fn describe_failure(
     command: &[String],
     status: i32,
+    output: &str,
     hidden: Option<(String, i32)>,
 ) -> Option<String> {
     if command.last()? == CTRL_C {
@@ -64,11 +66,20 @@ fn describe_failure(
     // A lesson enters the script of its scene as one line. The scene's own check looks inside it.
     let is_script = command[0].contains('\n');
     let name = command[0].lines().last()?;
+    let has_word = |wanted: &[&str]| {
+        let mut words = command.iter().flat_map(|line| line.split([' ', ';', '(', '"', '\'']));
+        words.any(|word| wanted.contains(&word))
+    };
     // A loop that waits for something may fail until then, and has the status of its last round.
-    let mut words = command.iter().flat_map(|line| line.split([' ', ';', '(', '"', '\'']));
-    let is_waiting = words.any(|word| ["until", "while"].contains(&word));
-    let ends_with_wait = is_waiting && command.last()?.ends_with("done");
-    if status == STATUS_NOT_FOUND || status != 0 && !ends_with_wait {
+    let is_waiting = has_word(&["until", "while"]);
+    let is_excused = match status {
+        0 => true,
+        STATUS_NOT_FOUND => false,
+        // As with `set -e`, the false condition of `[ -f a ] && rm a` is no failure.
+        1 if output.is_empty() && has_word(&["&&"]) && has_word(&CONDITIONS) => true,
+        _ => is_waiting && command.last()?.ends_with("done"),
+    };
+    if !is_excused {
         return Some(format!("`{name}` exited with status {status}"));
     }
     let (program, status) = hidden.filter(|it| it.1 == STATUS_NOT_FOUND || !is_waiting)?;

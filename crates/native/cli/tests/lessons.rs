@@ -381,7 +381,10 @@ fn any_command_of_a_start_script_that_fails_is_reported_with_its_output() {
             "`cat /nothing` exited with status 1\n    cat: /nothing: No such file",
         ),
         ("etcdctl putt b 1; ls", "in `etcdctl putt b 1; ls`, etcdctl exited with status"),
-        ("cat /nothing || true\\nuntil ls a; do cat a; touch a; done\\netcdctl watch a\\n^C", ""),
+        (
+            "cat /nothing || true\\n[ -f a ] && rm a\\nuntil ls a; do cat a; touch a; done\\netcdctl watch a\\n^C",
+            "",
+        ),
     ] {
         let manifest = format!("members = 1\nstart = \"{start}\"");
         let lesson = TestLesson::with_manifest_edit("members = 1", &manifest);

@@ -137,7 +137,9 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     let SessionOptions { members, profile, .. } = &schedule.options;
     let seed = first.wrapping_add(number);
     outln!(
-        "seed {seed} ({members} members, {profile}): {length} moves, shrunk to {}",
+        "seed {seed} ({}, {profile}): {}, shrunk to {}",
+        crate::output::count(*members as usize, "member"),
+        crate::output::count(length, "move"),
         schedule.commands.len()
     )?;
     print_violation(matches, &schedule)?;

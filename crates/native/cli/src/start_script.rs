@@ -65,7 +65,7 @@ fn describe_failure(
     }
     // A lesson enters the script of its scene as one line. The scene's own check looks inside it.
     let is_script = command[0].contains('\n');
-    let name = command[0].lines().last()?;
+    let name = command[0].lines().next_back()?;
     let has_word = |wanted: &[&str]| {
         let mut words = command.iter().flat_map(|line| line.split([' ', ';', '(', '"', '\'']));
         words.any(|word| wanted.contains(&word))

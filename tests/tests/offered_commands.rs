@@ -70,7 +70,7 @@ fn buttons_work_in_the_playground_whatever_is_exported_or_running() {
         ("3.5", "export ETCDCTL_CACERT=/none ETCDCTL_DISCOVERY_SRV=example.org"),
         ("3.7", "etcdctl put note"),
         ("3.7", "etcdctl watch a"),
-        ("3.6", "etcdctl user add root:pw; etcdctl auth enable; export ETCDCTL_USER=root:pw; cat"),
+        ("3.6", "etcdctl user add root:pw; etcdctl auth enable; export ETCDCTL_USER=root:pw\ncat"),
     ] {
         let options = SessionOptions { profile: profile.into(), ..SessionOptions::default() };
         let mut run = InProcess::new(Lab::try_new(options).expect("good options"));

@@ -37,6 +37,10 @@ struct Visitor {
     files: Vec<String>,
 }
 
+fn pick<T: Copy>(random: &mut SplitMix64, choices: &[T]) -> T {
+    choices[random.below(choices.len() as u64) as usize]
+}
+
 fn replay(log: &SessionLog) -> InProcess {
     let mut run = InProcess::new(Lab::try_new(log.options.clone()).expect("good options"));
     run.replay(log);
@@ -47,7 +51,7 @@ fn replay(log: &SessionLog) -> InProcess {
 impl Visitor {
     fn new(seed: u64) -> Visitor {
         let mut random = SplitMix64(seed);
-        let profile = ["3.4", "3.5", "3.6", "3.7"][random.below(4)].into();
+        let profile = pick(&mut random, &["3.4", "3.5", "3.6", "3.7"]).into();
         let options = SessionOptions { seed, members: 1, profile, ..SessionOptions::default() };
         let run = replay(&SessionLog { options, end_us: 3_000_000, ..SessionLog::default() });
         Visitor {
@@ -68,7 +72,8 @@ impl Visitor {
     /// The letters that are searched for, and a text that holds them.
     fn marker(&mut self) -> (String, String) {
         let letters = format!("zq{:012x}", self.random.next_u64() >> 16);
-        let text = format!("{letters}{}", ["", "$x", " two words", "-é梨"][self.random.below(4)]);
+        let text =
+            format!("{letters}{}", pick(&mut self.random, &["", "$x", " two words", "-é梨"]));
         (letters, text)
     }
 
@@ -170,13 +175,13 @@ impl Visitor {
     }
 
     fn any_file(&mut self) -> String {
-        let at = self.random.below(self.files.len() + 1);
+        let at = self.random.below(self.files.len() as u64 + 1) as usize;
         self.files.get(at).cloned().unwrap_or("/etc/hostname".into())
     }
 
     /// Opens a file, perhaps reads another into it, adds a line and saves in one of three ways.
     fn edit(&mut self, name: &str, line: &str, reads: bool) {
-        let program = ["vi", "nano"][self.random.below(2)];
+        let program = pick(&mut self.random, &["vi", "nano"]);
         self.enter(&format!("{program} {name}"));
         let edit = self.editor.as_ref().expect("an editor").0;
         let request = |request| SessionInput::Editor { host: HOST.into(), edit, request };
@@ -186,7 +191,7 @@ impl Visitor {
             self.wait();
         }
         let mut text = self.editor.take().map(|(_, text)| format!("{text}{line}\n"));
-        if let Some(name) = [None, Some(""), Some("saved-as")][self.random.below(3)] {
+        if let Some(name) = pick(&mut self.random, &[None, Some(""), Some("saved-as")]) {
             let text = text.take().expect("a text");
             self.apply(request(Request::Write {
                 name: name.into(),
@@ -247,7 +252,7 @@ impl Visitor {
                     "sed s/token/key/ {} > {c}",
                     "etcdctl put k < {}; etcdctl get k > {c}",
                 ];
-                let way = ways[self.random.below(ways.len())];
+                let way = pick(&mut self.random, &ways);
                 self.enter(&way.replace("{}", &file).replace("{c}", &copy));
                 self.files.push(copy);
             }

@@ -371,4 +371,11 @@ mod tests {
             assert_eq!(report.failures, Vec::<String>::new(), "seed {seed}");
         }
     }
+
+    /// A stalled member lists a serving one as unpublished, and a removed one as a voter.
+    #[test]
+    fn stale_member_lists_do_not_strand_the_clients() {
+        let options = SimOptions { machines: true, ..SimOptions::new(5_520_220, 30_000_000) };
+        assert_eq!(simulate(options).failures, Vec::<String>::new());
+    }
 }

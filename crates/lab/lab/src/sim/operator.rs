@@ -5,11 +5,13 @@
 //! A member that lost its disk never returns under the same id, since it forgot its votes. The run
 //! itself starts the processes of added members.
 
+use std::collections::BTreeSet;
+
 use proto::etcdserverpb::{
     Member, MemberAddRequest, MemberListRequest, MemberPromoteRequest, MemberRemoveRequest,
     MemberUpdateRequest,
 };
-use proto::method;
+use proto::{error, method};
 
 use super::host::{Agent, CallEvent};
 use super::machines::MemberMachine;
@@ -42,6 +44,10 @@ pub(crate) struct Operator {
     members: usize,
     additions: u32,
     updates: u32,
+    /// The members whose removal it has requested and etcd has not refused.
+    removed: BTreeSet<u64>,
+    /// The member that the latest request added to `removed`.
+    removing: Option<u64>,
     waiting: Option<(u64, &'static str)>,
     wake_us: Option<Micros>,
 }
@@ -55,10 +61,11 @@ fn added_member_port(number: u32) -> u16 {
 ///
 /// With two voters it cannot. If the removed one exits before the other learns that the removal is
 /// committed, the other needs its vote forever. The README of etcd's raft package describes this
-/// limit under "Implementation notes".
-fn is_safe_to_remove(id: u64, members: &[Member]) -> bool {
+/// limit under "Implementation notes". A stale list may still have members that are `removed`.
+fn is_safe_to_remove(id: u64, members: &[Member], removed: &BTreeSet<u64>) -> bool {
     let voters: Vec<u64> = members.iter().filter(|it| !it.is_learner).map(|it| it.id).collect();
-    voters.len() > 2 || !voters.contains(&id)
+    let remaining = voters.iter().filter(|it| **it != id && !removed.contains(it));
+    remaining.count() >= 2 || !voters.contains(&id)
 }
 
 /// Whether a new voter could start even if its addition costs the quorum.
@@ -72,7 +79,17 @@ fn is_safe_to_add(members: &[Member]) -> bool {
 impl Operator {
     pub(crate) fn new(mut rng: Rng, members: usize, task: Task) -> Self {
         let wake_us = Some(rng.in_range(1_000_000, 4_000_000));
-        Operator { rng, task, members, additions: 0, updates: 0, waiting: None, wake_us }
+        Operator {
+            rng,
+            task,
+            members,
+            additions: 0,
+            updates: 0,
+            removed: BTreeSet::new(),
+            removing: None,
+            waiting: None,
+            wake_us,
+        }
     }
 
     fn send_request(
@@ -228,15 +245,17 @@ impl Operator {
     }
 
     fn remove_member(&mut self, now: Micros, id: u64, ctx: &mut AgentContext<'_>) {
-        if !is_safe_to_remove(id, &ctx.shared.members) {
+        if !is_safe_to_remove(id, &ctx.shared.members, &self.removed) {
             return;
         }
+        self.removing = self.removed.insert(id).then_some(id);
         let request = encode_message(&MemberRemoveRequest { id });
         self.send_request(now, "member remove", method::cluster::MEMBER_REMOVE, request, ctx);
     }
 
     fn go_idle(&mut self, now: Micros) {
         self.waiting = None;
+        self.removing = None;
         self.wake_us = Some(now + self.rng.in_range(200_000, 1_500_000));
     }
 }
@@ -266,6 +285,15 @@ impl Agent for Operator {
         let Some((waiting, name)) = self.waiting else { return };
         if waiting != call {
             return;
+        }
+        let is_refused = match &event {
+            CallEvent::Reply(Err(status)) => {
+                [error::unhealthy(), error::member_not_enough_started()].contains(status)
+            }
+            event => matches!(event, CallEvent::Refused),
+        };
+        if let Some(id) = self.removing.filter(|_| is_refused) {
+            self.removed.remove(&id);
         }
         self.go_idle(now);
         match event {
@@ -302,8 +330,13 @@ mod tests {
     fn one_of_two_voters_is_never_removed() {
         let member = |id, is_learner| Member { id, is_learner, ..Member::default() };
         let two = [member(1, false), member(2, false), member(3, true)];
-        assert_eq!([1, 2, 3].map(|id| is_safe_to_remove(id, &two)), [false, false, true]);
+        assert_eq!(
+            [1, 2, 3].map(|id| is_safe_to_remove(id, &two, &[].into())),
+            [false, false, true]
+        );
         let three = [member(1, false), member(2, false), member(3, false)];
-        assert_eq!([1, 2, 3].map(|id| is_safe_to_remove(id, &three)), [true; 3]);
+        assert_eq!([1, 2, 3].map(|id| is_safe_to_remove(id, &three, &[].into())), [true; 3]);
+        let after_removal = [1, 2, 3].map(|id| is_safe_to_remove(id, &three, &[1].into()));
+        assert_eq!(after_removal, [true, false, false]);
     }
 }

@@ -164,13 +164,14 @@ impl SharedState {
     pub(crate) fn record_members(&mut self, reply: &Bytes) {
         let Ok(response) = MemberListResponse::decode(reply.clone()) else { return };
         let endpoints: Vec<String> = response.members.iter().filter_map(endpoint).collect();
-        // Keep the old endpoints unless most members have published theirs, which early on they
-        // have not. Clients with only a few endpoints could lose them all.
-        if self.keeps_endpoints {
+        // A member that the list shows without URLs may be at any of the old endpoints. The list can
+        // be stale, so that member may have been serving for a long time.
+        if self.keeps_endpoints || endpoints.is_empty() || endpoints.len() < response.members.len()
+        {
             let new: Vec<_> =
                 endpoints.into_iter().filter(|it| !self.endpoints.contains(it)).collect();
             self.endpoints.extend(new);
-        } else if endpoints.len() * 2 > response.members.len() {
+        } else {
             self.endpoints = endpoints;
         }
         self.members = response.members;
@@ -277,5 +278,31 @@ impl AgentContext<'_> {
     pub(crate) fn cancel(&mut self, call: u64) {
         self.owners.remove(&call);
         self.out.push(HostOutput::CancelCall { call });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::swarm::SwarmConfig;
+    use super::*;
+
+    #[test]
+    fn an_endpoint_is_forgotten_only_if_no_listed_member_can_be_there() {
+        let workload =
+            Workload { operator: Task::Change, ..SwarmConfig::generate(1, None).workload };
+        let mut shared = SharedState::new(["a", "b", "c"].map(String::from).into(), &workload);
+        let mut after_list = |urls: &[Option<&str>]| {
+            let member = |url: &Option<&str>| Member {
+                client_ur_ls: Vec::from_iter(url.map(String::from)),
+                ..Member::default()
+            };
+            let members = urls.iter().map(member).collect();
+            let list = MemberListResponse { members, ..MemberListResponse::default() };
+            shared.record_members(&list.encode_to_vec().into());
+            shared.endpoints.concat()
+        };
+        assert_eq!(after_list(&[Some("a"), None, Some("c"), Some("d")]), "abcd");
+        assert_eq!(after_list(&[]), "abcd");
+        assert_eq!(after_list(&[Some("b"), Some("d")]), "bd");
     }
 }

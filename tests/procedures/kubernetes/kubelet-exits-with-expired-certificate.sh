@@ -1,11 +1,15 @@
 # args: --scene kubeadm
 # source: own output
-# A running kubelet only logs that its certificate has expired. A worker's next one exits.
-for name in node01 controlplane; do lab clock $name +400d; done
+# Five minutes after its certificate has expired, a kubelet exits if the API server answers it.
+# A worker's next one cannot start.
+for name in node01 node02 controlplane; do lab clock $name +400d; done
+ssh node02 iptables -A OUTPUT -p tcp --dport 6443 -j REJECT
 kubeadm certs renew all --config kubeadm.yaml > /dev/null 2>&1
 cp /etc/kubernetes/admin.conf .kube/config
 sleep 320
-ssh node01 journalctl -u kubelet | grep -o '"No valid client certificate[^.]*'
+for name in node01 node02; do
+  ssh $name 'journalctl -u kubelet | grep -o "No valid client certificate[^.]*"; systemctl is-active kubelet'
+done
 systemctl is-active kubelet
 reboot; sleep 20
 journalctl -b -u kubelet | grep -c 'kubelet.conf is expired'

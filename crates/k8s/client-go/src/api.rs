@@ -225,7 +225,7 @@ impl Api {
     }
 
     /// Drops the connection.
-    pub(crate) fn disconnect(&self) {
+    pub fn disconnect(&self) {
         self.transport.connection.peer.disconnect();
     }
 

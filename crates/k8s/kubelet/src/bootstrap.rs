@@ -23,6 +23,7 @@ use crate::manifests::pod_on_disk;
 
 const SIGNER: &str = "kubernetes.io/kube-apiserver-client-kubelet";
 const LOGGER: &str = "kubernetes.io/kube-apiserver-client-kubelet.UnhandledError";
+const CSR_PATH: &str = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
 const RETRY_US: u64 = 200_000;
 const EXPIRY_CHECK_US: u64 = 10_000_000;
 const EXPIRY_GRACE_US: u64 = 300_000_000;
@@ -83,23 +84,41 @@ fn format_time(wall_us: u64) -> String {
     posix::format_date(wall_us, "%Y-%m-%d %H:%M:%S +0000 UTC")
 }
 
-/// Logs that the certificate of a running kubelet has expired (`transport.go`). The kubelet keeps
-/// running. The real one repeats the line at every check.
-pub(crate) async fn report_expiry(process: Process, certificate: Certificate) {
+/// Returns when the kubelet must exit: its certificate expired five minutes ago, and the API server
+/// is responsive (`transport.go`). While the server is not, the real one logs that at every check.
+pub(crate) async fn wait_for_fatal_expiry(process: &Process, certificate: &Certificate, api: &Api) {
     let kernel = &process.kernel;
     let mut valid_us = kernel.now_us();
     let mut valid_wall_us = kernel.wall_us();
-    while kernel.now_us() <= valid_us + EXPIRY_GRACE_US {
+    let mut has_logged = false;
+    loop {
         kernel.sleep_us(EXPIRY_CHECK_US).await;
-        if !is_expired(&process, &certificate) {
-            (valid_us, valid_wall_us) = (kernel.now_us(), kernel.wall_us());
+        if !is_expired(process, certificate) {
+            (valid_us, valid_wall_us, has_logged) = (kernel.now_us(), kernel.wall_us(), false);
+        }
+        if kernel.now_us() <= valid_us + EXPIRY_GRACE_US {
+            continue;
+        }
+        let valid = format_time(valid_wall_us);
+        let pairs = [("lastCertificateAvailabilityTime", &*valid), ("shutdownThreshold", "5m0s")];
+        if is_server_responsive(api).await {
+            let text =
+                "No valid client certificate is found and the server is responsive, exiting.";
+            return log(process, 'E', "transport.go:120", text, &pairs).await;
+        }
+        if !std::mem::replace(&mut has_logged, true) {
+            let text = "No valid client certificate is found but the server is not responsive. A \
+                        restart may be necessary to retrieve new initial credentials.";
+            log(process, 'E', "transport.go:123", text, &pairs).await;
         }
     }
-    let text = "No valid client certificate is found but the server is not responsive. A restart \
-                may be necessary to retrieve new initial credentials.";
-    let valid = format_time(valid_wall_us);
-    let pairs = [("lastCertificateAvailabilityTime", &*valid), ("shutdownThreshold", "5m0s")];
-    log(&process, 'E', "transport.go:123", text, &pairs).await;
+}
+
+/// As in client-go's `updateServerError`, a server that rejects the client is responsive. The real
+/// kubelet closes its connections when the certificate expires, so the handshake must succeed too.
+async fn is_server_responsive(api: &Api) -> bool {
+    api.disconnect();
+    api.get(CSR_PATH).await.err().is_none_or(|status| [401, 403].contains(&status.code))
 }
 
 /// Performs the TLS bootstrap and writes the kubeconfig.
@@ -217,7 +236,6 @@ pub(crate) fn ensure_serving_cert(process: &Process, config: &Config) {
 
 /// Requests a certificate, retrying until it is issued. Returns it as PEM.
 async fn request_certificate(process: &Process, api: &Api, key: &PrivateKey, node: &str) -> String {
-    const PATH: &str = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
     let part = |short: &str, text: String| {
         let kind = KINDS.iter().find(|kind| kind.short == short);
         kind.map(|kind| Attribute { kind: *kind, text, is_joined: false })
@@ -242,8 +260,8 @@ async fn request_certificate(process: &Process, api: &Api, key: &PrivateKey, nod
     let mut is_refused = false;
     loop {
         let answer: Result<Value, _> = match name.as_str() {
-            "" => api.create(PATH, &csr).await,
-            name => api.get(&format!("{PATH}/{name}")).await,
+            "" => api.create(CSR_PATH, &csr).await,
+            name => api.get(&format!("{CSR_PATH}/{name}")).await,
         };
         match answer {
             Ok(answer) => {

@@ -80,13 +80,19 @@ pub(crate) async fn run(process: Process) -> ToolResult {
     let _followed = Informers::new(&api, &[&node.pods]);
     node.spawn(node.clone().run_heartbeats());
     node.spawn(node.clone().send_updates());
-    if let Some(certificate) = server.client_certificate().filter(|_| config.rotates_certificates) {
-        node.spawn(bootstrap::report_expiry(process.clone(), certificate.clone()));
-    }
-    node.spawn(bootstrap::rotate_certificate(process.clone(), config, api));
+    let certificate = server.client_certificate().filter(|_| config.rotates_certificates);
+    node.spawn(bootstrap::rotate_certificate(process.clone(), config, api.clone()));
     process.proc.notify_ready();
-    sync_loop(&running.0, &mut manifests).await;
-    Ok(0)
+    let expiry = async {
+        match certificate {
+            Some(certificate) => {
+                bootstrap::wait_for_fatal_expiry(&process, certificate, &api).await
+            }
+            None => std::future::pending().await,
+        }
+    };
+    sync_until(&running.0, &mut manifests, expiry).await;
+    Ok(1)
 }
 
 /// Runs static pods without an API server: for ever in standalone mode, and otherwise until the TLS
@@ -103,20 +109,26 @@ async fn run_standalone(
         ShutdownGuard(Node::new(process.clone(), config.clone(), Rc::new(offline_api), &notify));
     server::start(&running.0).await.map_err(|()| Exit(1))?;
     process.proc.notify_ready();
-    let mut certificate = pin!(async {
+    let certificate = async {
         if config.is_standalone() {
             std::future::pending().await
         } else {
             bootstrap::run(process, config).await
         }
-    });
-    let mut pods = pin!(sync_loop(&running.0, manifests));
-    std::future::poll_fn(|cx| match certificate.as_mut().poll(cx) {
+    };
+    sync_until(&running.0, manifests, certificate).await;
+    Ok(())
+}
+
+/// Runs the sync loop until `end` completes.
+async fn sync_until(node: &Rc<Node>, manifests: &mut Manifests, end: impl Future<Output = ()>) {
+    let mut end = pin!(end);
+    let mut pods = pin!(sync_loop(node, manifests));
+    std::future::poll_fn(|cx| match end.as_mut().poll(cx) {
         Poll::Pending => pods.as_mut().poll(cx),
         ready => ready,
     })
-    .await;
-    Ok(())
+    .await
 }
 
 /// The sync loop. Never returns.

@@ -230,6 +230,13 @@ impl<'a> Driver<'a> {
         let effects = self.member.step(self.clock.now_us(), inputs);
         self.failpoints.trigger(&effects);
         for effect in effects {
+            // As in etcd, a defragmentation holds up the member until its file is in place. If the
+            // disk fails, the member ends without having answered.
+            if matches!(&effect, Effect::Log(it) if it.message == LogMessage::Defragmented)
+                && !self.disk.wait_until_durable()
+            {
+                break;
+            }
             match effect {
                 Effect::Output(output) => self.handle_output(output),
                 Effect::Log(event) => self.log_events.push(MemberEvent::Log(event)),

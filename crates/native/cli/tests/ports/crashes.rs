@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 use nix::sys::signal::Signal;
+use proto::etcdserverpb::{DefragmentRequest, DefragmentResponse};
 use real_etcd::{RealMember, find_etcd};
 use tokio::task::JoinSet;
 use transport::os::random_u64;
@@ -120,6 +121,35 @@ async fn a_crash_between_the_steps_of_a_commit_or_snapshot_loses_no_acknowledged
         acknowledged.assert_kept(&members).await;
     }
     assert!(!acknowledged.keys().is_empty());
+}
+
+#[tokio::test]
+async fn an_acknowledged_defragmentation_survives_kill_9() {
+    let mut etcd = Etcd::new();
+    etcd.start().await;
+    let client = Client::for_member(&etcd).await;
+    for _ in 0..20 {
+        client.put("large", &[7; 50_000]).await;
+    }
+    etcd.stop(Signal::SIGTERM).await;
+    // With a slow commit, the kill comes before it unless the response waits for it.
+    etcd.env.insert("GOFAIL_FAILPOINTS", "beforeCommit=sleep(300)".into());
+    etcd.start().await;
+    let client = Client::for_member(&etcd).await;
+    client.put_keys("key", 5).await;
+    client.compact(client.put("large", b"small").await).await.unwrap();
+    let written = client.keys().await;
+    let path = etcd.path("data/member/snap/db");
+    let file_size = || std::fs::metadata(&path).unwrap().len();
+    assert!(file_size() > 1_000_000);
+
+    let method = proto::method::maintenance::DEFRAGMENT;
+    let _: DefragmentResponse = client.call(method, &DefragmentRequest {}).await.unwrap();
+    etcd.stop(Signal::SIGKILL).await;
+    let size_after_kill = file_size();
+    etcd.start().await;
+    assert_eq!(Client::for_member(&etcd).await.keys().await, written);
+    assert!(size_after_kill < 100_000, "{size_after_kill}");
 }
 
 #[tokio::test]

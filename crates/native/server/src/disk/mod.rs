@@ -26,28 +26,43 @@ use directory::{DB, RECEIVED_DB};
 use files::DurableFs;
 use segment::Segment;
 
+enum Command {
+    /// Operations, and the number under which the member waits for them.
+    Batch(u64, Vec<DiskOp>),
+    /// Completes all earlier operations, and then answers.
+    Wait(mpsc::Sender<()>),
+}
+
 /// The member's handle on the disk thread.
 pub(crate) struct Disk {
     dir: DataDir,
-    batches: mpsc::Sender<(u64, Vec<DiskOp>)>,
+    commands: mpsc::Sender<Command>,
     thread: JoinHandle<Result<(), String>>,
 }
 
 impl Disk {
     pub(crate) fn start(open: OpenDir, events: EventSender) -> Disk {
         let dir = open.dir.clone();
-        let (batches, queue) = mpsc::channel();
+        let (commands, queue) = mpsc::channel();
         let thread = std::thread::spawn(move || {
             Writer::new(open, events.clone())
                 .run(&queue, &events)
                 .inspect_err(|reason| report_failure(&events, reason))
         });
-        Disk { dir, batches, thread }
+        Disk { dir, commands, thread }
     }
 
     /// Queues operations. The member gets `Input::DiskDone` for any `op` but 0.
     pub(crate) fn submit(&self, op: u64, ops: Vec<DiskOp>) {
-        let _ = self.batches.send((op, ops));
+        let _ = self.commands.send(Command::Batch(op, ops));
+    }
+
+    /// Blocks until everything submitted is durable, even routine updates of the database. Returns
+    /// false if the disk has failed instead.
+    pub(crate) fn wait_until_durable(&self) -> bool {
+        let (done, answer) = mpsc::channel();
+        let _ = self.commands.send(Command::Wait(done));
+        answer.recv().is_ok()
     }
 
     pub(crate) fn check_dirs(&self) -> Result<(), PurgeFailure> {
@@ -56,7 +71,7 @@ impl Disk {
 
     /// Waits until everything submitted is durable.
     pub(crate) fn finish(self) -> Result<(), String> {
-        drop(self.batches);
+        drop(self.commands);
         self.thread.join().unwrap_or_else(|_| Err("the disk thread panicked".into()))
     }
 }
@@ -89,17 +104,21 @@ impl Writer {
         }
     }
 
-    fn run(
-        mut self,
-        queue: &mpsc::Receiver<(u64, Vec<DiskOp>)>,
-        events: &EventSender,
-    ) -> Result<(), String> {
+    fn run(mut self, queue: &mpsc::Receiver<Command>, events: &EventSender) -> Result<(), String> {
         let mut done = Vec::new();
         while let Ok(first) = queue.recv() {
             let queued: Vec<_> = queue.try_iter().collect();
-            for (op, ops) in std::iter::once(first).chain(queued) {
-                ops.into_iter().try_for_each(|it| self.apply_op(it, op == 0))?;
-                done.extend((op != 0).then_some(op));
+            for command in std::iter::once(first).chain(queued) {
+                match command {
+                    Command::Batch(op, ops) => {
+                        ops.into_iter().try_for_each(|it| self.apply_op(it, op == 0))?;
+                        done.extend((op != 0).then_some(op));
+                    }
+                    Command::Wait(answer) => {
+                        self.complete_pending()?;
+                        let _ = answer.send(());
+                    }
+                }
             }
             self.flush()?;
             done.drain(..).for_each(|op| events.send(Event::Input(Input::DiskDone { op })));

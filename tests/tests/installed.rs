@@ -103,9 +103,9 @@ fn assert_serves_page(installed: &Installation) {
     assert_eq!(installed.run(&["--version"]), (0, version));
     assert_eq!(installed.run(&["serve", "--port", "x"]).0, 2);
 
-    // When the requested port is taken, the server uses the next free one and prints it.
-    let holder = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
-    let port = holder.local_addr().expect("an address").port().to_string();
+    // A port other than the default shows that the option has arrived.
+    let free = TcpListener::bind(("127.0.0.1", 0)).and_then(|it| it.local_addr());
+    let port = free.expect("a free port").port().to_string();
     let mut serve = installed.command(&["serve"]);
     if installed.program.is_none() {
         // In this form, npm turns the options into environment variables.
@@ -113,7 +113,7 @@ fn assert_serves_page(installed: &Installation) {
         serve.args(["--no", "etcd-lab"]).current_dir(&installed.dir);
     }
     let serving = ServerProcess::start(serve.args(["--port", &port, "--no-open"]));
-    assert!(serving.lines[0].starts_with(&format!("Port {port} ")), "{:?}", serving.lines);
+    assert!(serving.url.contains(&format!(":{port}/")), "{:?}", serving.lines);
     assert_cluster_runs(&serving.url);
 }
 

@@ -3,7 +3,7 @@
 use anyhow::{Context, Result};
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use site::Server;
-use site::listen::{DEFAULT_PORT, FIRST_PAGE, listen, open_browser};
+use site::listen::{DEFAULT_PORT, FIRST_PAGE, Port, listen, open_browser};
 
 use crate::args;
 use crate::output::{errln, outln};
@@ -48,21 +48,33 @@ pub(crate) fn serve(
     port: u16,
     open: bool,
 ) -> Result<u8> {
-    let watcher = lessons.map(|own| Watcher::new(page.clone(), own)).transpose()?;
-    let server = listen(port).and_then(|listener| {
-        let started = match &watcher {
-            Some(watcher) => Server::start(listener, watcher.preview.clone()),
-            None => Server::start(listener, page),
-        };
-        started.context("cannot serve")
-    });
-    let server = match server {
-        Ok(server) => server,
+    let listener = match listen(port) {
+        Ok(Port::Bound(listener)) => listener,
+        Ok(Port::Lab(url)) if lessons.is_some() => {
+            errln!(
+                "etcd-lab serve: a lab is already running at {url}; to serve these lessons, stop \
+                 it, or choose another port with --port N"
+            );
+            return Ok(1);
+        }
+        Ok(Port::Lab(url)) => {
+            outln!("A lab is already running at {url}\nStart at {url}{FIRST_PAGE}")?;
+            if open {
+                open_browser(&format!("{url}{FIRST_PAGE}"));
+            }
+            return Ok(0);
+        }
         Err(error) => {
             errln!("etcd-lab serve: {error:#}");
             return Ok(1);
         }
     };
+    let watcher = lessons.map(|own| Watcher::new(page.clone(), own)).transpose()?;
+    let started = match &watcher {
+        Some(watcher) => Server::start(listener, watcher.preview.clone()),
+        None => Server::start(listener, page),
+    };
+    let server = started.context("cannot serve")?;
     let url = server.url();
     outln!("The lab runs at {url}   (press Ctrl-C to stop)\nStart at {url}{FIRST_PAGE}")?;
     if open {

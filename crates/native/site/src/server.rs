@@ -35,6 +35,9 @@ fn policy(name: &str) -> String {
     }
 }
 
+/// The `Server` header, by which a second `serve` recognises the first.
+pub(crate) const SERVER_NAME: &str = "etcd-lab";
+
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 const HEAD_BYTES_MAX: u64 = 16 * 1024;
 const LINGER_TIMEOUT: Duration = Duration::from_secs(1);
@@ -417,7 +420,7 @@ impl FileResponse {
         for (name, value) in &self.headers {
             head += &format!("{name}: {value}\r\n");
         }
-        head += "X-Content-Type-Options: nosniff\r\n";
+        head += &format!("Server: {SERVER_NAME}\r\nX-Content-Type-Options: nosniff\r\n");
         if self.status != 304 {
             head += &format!("Content-Length: {}\r\n", self.body.len());
         }

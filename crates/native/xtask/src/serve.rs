@@ -2,8 +2,8 @@
 
 use std::time::Instant;
 
-use anyhow::{Result, anyhow};
-use site::listen::{FIRST_PAGE, listen, open_browser};
+use anyhow::Result;
+use site::listen::{FIRST_PAGE, Port, listen, open_browser};
 use site::{DirPages, Server};
 
 use crate::page::{BuildMode, MODULES, add_deferred_module, build};
@@ -21,10 +21,19 @@ pub struct Options {
 /// Builds the page and serves it until the process is ended.
 ///
 /// # Errors
-/// When no port is free or the build fails.
+/// When another program has the port, or the build fails.
 pub fn serve(workspace: &Workspace, options: Options) -> Result<()> {
     // Bind the port first, so that a failure is reported before the long build.
-    let listener = listen(options.port).map_err(|text| anyhow!(text))?;
+    let listener = match listen(options.port)? {
+        Port::Bound(listener) => listener,
+        Port::Lab(url) => {
+            println!("A lab is already running at {url}\nStop it first to build and serve again.");
+            if options.open {
+                open_browser(&url);
+            }
+            return Ok(());
+        }
+    };
     let start = Instant::now();
     println!("Building the lab; the first time takes some minutes, then some seconds.");
     let dir = workspace.scratch_path(if options.purpose == BuildMode::Serve {

@@ -31,9 +31,12 @@ pub struct Connection {
     pub is_plain: bool,
     /// The client's address, for the log.
     pub remote: Option<Ipv4Addr>,
+    /// The pid of a simulated client. Only the network reads it, to tell which calls share a
+    /// connection.
+    pub client_pid: Option<u32>,
 }
 
-/// The trace hash leaves the connection out, because it follows from the address of the call.
+/// The trace hash leaves the connection out, because it follows from the call and its address.
 impl Hash for Connection {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }

@@ -194,7 +194,8 @@ impl Handler {
                 Err(rejection) => return self.log_rejection(role, remote, rejection),
             },
         };
-        let connection = Connection { listener: role, is_plain: tls.is_none(), remote: None };
+        let connection =
+            Connection { listener: role, is_plain: tls.is_none(), ..Connection::default() };
         let metadata =
             Metadata { common_name, at_metrics: is_metrics, connection, ..Metadata::default() };
         let client = Client { remote, metadata };

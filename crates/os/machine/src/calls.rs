@@ -85,7 +85,7 @@ impl Sockets for Machine {
         &self,
         address: &str,
         method: &str,
-        metadata: Metadata,
+        mut metadata: Metadata,
         request: Bytes,
     ) -> LocalFuture<'static, CallResult> {
         if self.is_private_loopback(address) {
@@ -101,11 +101,12 @@ impl Sockets for Machine {
         self.record_owner(call);
         let address = address.to_string();
         let method = method.to_string();
+        metadata.connection.client_pid = Some(self.pid);
         self.push_output(HostOutput::Call { call, address, method, metadata, request });
         Box::pin(Call { machine: self.clone(), call, waiting, done: false })
     }
 
-    fn open_stream(&self, address: &str, method: &str, metadata: Metadata) -> Box<dyn Stream> {
+    fn open_stream(&self, address: &str, method: &str, mut metadata: Metadata) -> Box<dyn Stream> {
         let call = self.shared.calls.next_id();
         let state = Rc::new(StreamState {
             observer: self.console_state.observer.clone(),
@@ -123,6 +124,7 @@ impl Sockets for Machine {
         state.observer.on_stream_event(self.clock().now_us(), call, StreamEvent::Opened(method));
         let address = address.to_string();
         let method = method.to_string();
+        metadata.connection.client_pid = Some(self.pid);
         self.push_output(HostOutput::Open { call, address, method, metadata });
         Box::new(OpenStream { machine: self.clone(), call, state, closed: Cell::new(false) })
     }

@@ -37,8 +37,8 @@ pub enum Condition {
     DestinationPorts(Vec<(u16, u16)>),
     /// The packet is on the loopback interface.
     Loopback,
-    /// The packet answers a connection that the other side opened.
-    Reply,
+    /// The packet is not the first of its connection.
+    Established,
     /// Matches no TCP packet, such as `-p udp`.
     Never,
 }
@@ -59,7 +59,7 @@ pub struct Packet {
     pub source: (Ipv4Addr, u16),
     pub destination: (Ipv4Addr, u16),
     pub is_loopback: bool,
-    pub is_reply: bool,
+    pub is_established: bool,
 }
 
 impl Chain {
@@ -89,7 +89,7 @@ impl Condition {
             Condition::SourcePorts(ranges) => in_ranges(packet.source.1, ranges),
             Condition::DestinationPorts(ranges) => in_ranges(packet.destination.1, ranges),
             Condition::Loopback => packet.is_loopback,
-            Condition::Reply => packet.is_reply,
+            Condition::Established => packet.is_established,
             Condition::Never => false,
         }
     }

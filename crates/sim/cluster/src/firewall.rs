@@ -1,6 +1,8 @@
 //! The effect of machines' packet filters on calls and on the links between members.
 //!
-//! A TCP connection works only if both machines let its packets and their replies through.
+//! A TCP connection works only if both machines let its packets and their replies through. Only
+//! its first packet is in the state `NEW`, so a rule that accepts `ESTABLISHED` packets keeps open
+//! streams, TLS sessions and gRPC channels working while new connections fail.
 //!
 //! rafthttp sends a member's messages on a stream that the *receiver* opened. If a rule cuts that
 //! stream, the sender keeps writing into it, so closing one member's peer port is a one-way
@@ -8,8 +10,9 @@
 //! stream falls back to the pipeline, a connection of its own. A snapshot always needs such a
 //! connection, so it never passes the receiver's closed peer port.
 //!
-//! Left out: TCP giving up on a cut stream after about 15 minutes, and established connections
-//! outliving a new rule because an earlier rule accepts them by state.
+//! Left out: TCP giving up on a cut stream after about 15 minutes.
+
+use std::collections::BTreeMap;
 
 use primitives::fill;
 
@@ -23,6 +26,26 @@ use crate::{ActorId, HostCall, HostId, HostInput, MachineId, MemberIndex, Micros
 
 /// Stands for any ephemeral source port.
 const CLIENT_PORT: u16 = 45_678;
+
+/// More plaintext channels than this are not open on one machine, which limits its processes.
+const CHANNELS_MAX: usize = 2_048;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ConnectionState {
+    New,
+    Established,
+}
+
+/// A machine's plaintext gRPC connections, by the client's pid, the member and its port. The world
+/// does not hear of a client's exit, so the least recently used one is forgotten first.
+#[derive(Default)]
+pub(crate) struct Channels(BTreeMap<(u32, MemberIndex, u16), Channel>);
+
+struct Channel {
+    /// The member's process that accepted it.
+    incarnation: u32,
+    used_us: Micros,
+}
 
 /// A call whose packets are being dropped. Its client hears nothing until they get through again.
 pub(crate) struct DroppedCall {
@@ -68,9 +91,42 @@ impl World {
         }
     }
 
-    /// The fate of a connection from the machine `client` to a socket on the machine `server`.
+    /// Whether a process has a plaintext gRPC connection to the running member at a port.
+    pub(crate) fn has_channel(&self, host: HostId, key: (u32, MemberIndex, u16)) -> bool {
+        let member = &self.members[key.1];
+        let channel = self.hosts[usize::from(host)].channels.0.get(&key);
+        member.process.is_alive() && channel.is_some_and(|it| it.incarnation == member.incarnation)
+    }
+
+    pub(crate) fn record_channel(
+        &mut self,
+        time: Micros,
+        host: HostId,
+        key: (u32, MemberIndex, u16),
+    ) {
+        let channel = Channel { incarnation: self.members[key.1].incarnation, used_us: time };
+        let channels = &mut self.hosts[usize::from(host)].channels.0;
+        channels.insert(key, channel);
+        if channels.len() > CHANNELS_MAX {
+            let oldest = channels.iter().min_by_key(|(_, it)| it.used_us).map(|(key, _)| *key);
+            channels.remove(&oldest.unwrap_or(key));
+        }
+    }
+
+    /// The fate of a new connection from the machine `client` to a socket on the machine `server`.
     pub(crate) fn connection_verdict(
         &self,
+        client: MachineId,
+        server: MachineId,
+        socket: Socket,
+    ) -> Verdict {
+        self.verdict_in(ConnectionState::New, client, server, socket)
+    }
+
+    /// The same for a connection in either state.
+    pub(crate) fn verdict_in(
+        &self,
+        state: ConnectionState,
         client: MachineId,
         server: MachineId,
         socket: Socket,
@@ -86,9 +142,9 @@ impl World {
         let server_ip = if socket.ip.is_unspecified() { address(server) } else { socket.ip };
         let source = (if is_loopback { server_ip } else { address(client) }, CLIENT_PORT);
         let destination = (server_ip, socket.port);
-        let request = Packet { source, destination, is_loopback, is_reply: false };
-        let reply =
-            Packet { source: destination, destination: source, is_loopback, is_reply: true };
+        let request = Packet { source, destination, is_loopback, is_established: true };
+        let first = Packet { is_established: state == ConnectionState::Established, ..request };
+        let reply = Packet { source: destination, destination: source, ..request };
 
         let pass = |sender: Option<&Firewall>, receiver: Option<&Firewall>, packet| {
             let chains = [sender.map(|it| &it.output), receiver.map(|it| &it.input)];
@@ -97,14 +153,25 @@ impl World {
         };
         // The rejection of a reply goes to the server, so the client only sees silence.
         let lost_reply = || pass(to, from, &reply).map(|_| Verdict::Drop);
-        pass(from, to, &request).or_else(lost_reply).unwrap_or(Verdict::Accept)
+        let blocked =
+            pass(from, to, &first).or_else(lost_reply).or_else(|| pass(from, to, &request));
+        blocked.unwrap_or(Verdict::Accept)
     }
 
-    /// The fate of a connection from one member to another's peer port.
+    /// The fate of a new connection from one member to another's peer port.
     pub(crate) fn peer_verdict(&self, from: MemberIndex, to: MemberIndex) -> Verdict {
+        self.peer_verdict_in(ConnectionState::New, from, to)
+    }
+
+    fn peer_verdict_in(
+        &self,
+        state: ConnectionState,
+        from: MemberIndex,
+        to: MemberIndex,
+    ) -> Verdict {
         let [from, to] = [from, to].map(|at| &self.members[at]);
         let socket = to.sockets.peers.first();
-        socket.map_or(Verdict::Accept, |it| self.connection_verdict(from.machine, to.machine, *it))
+        socket.map_or(Verdict::Accept, |it| self.verdict_in(state, from.machine, to.machine, *it))
     }
 
     /// Every pair of a sending member and another, receiving one.
@@ -119,17 +186,27 @@ impl World {
         for (from, to) in self.member_links() {
             let link = (ActorId::from(from), ActorId::from(to));
             let is_alive = |at: MemberIndex| self.members[at].process.is_alive();
-            let has_cut_stream = match self.network.filter(link.0, link.1) {
-                Filter::Open => started.is_none() && is_alive(from) && is_alive(to),
+            let before = self.network.filter(link.0, link.1);
+            // A connection lasts until one of its processes ends.
+            let has_lasted = [from, to].into_iter().all(|at| is_alive(at) && started != Some(at));
+            let has_stream = match before {
+                Filter::Open => has_lasted,
                 Filter::CutStream => started != Some(from),
                 Filter::Pipeline | Filter::Closed => false,
             };
-            let connects = |from, to| self.peer_verdict(from, to) == Verdict::Accept;
-            let filter = match (connects(to, from), connects(from, to)) {
-                (true, _) => Filter::Open,
-                _ if has_cut_stream => Filter::CutStream,
-                (_, true) => Filter::Pipeline,
-                _ => Filter::Closed,
+            let passes = |from, to, is_open| {
+                let state =
+                    if is_open { ConnectionState::Established } else { ConnectionState::New };
+                self.peer_verdict_in(state, from, to) == Verdict::Accept
+            };
+            let filter = if passes(to, from, has_stream && has_lasted) {
+                Filter::Open
+            } else if has_stream {
+                Filter::CutStream
+            } else if passes(from, to, before == Filter::Pipeline && has_lasted) {
+                Filter::Pipeline
+            } else {
+                Filter::Closed
             };
             self.network.set_filter(link.0, link.1, filter);
         }
@@ -150,7 +227,9 @@ impl World {
                 ActorId::Host(at) => self.machine_of(HostId(at)),
             };
             let client = self.machine_of(open.client.host);
-            if self.connection_verdict(client, machine, open.socket) != Verdict::Accept {
+            let verdict =
+                self.verdict_in(ConnectionState::Established, client, machine, open.socket);
+            if verdict != Verdict::Accept {
                 let dropped = DroppedCall { machine, socket: open.socket, was_connected: true };
                 filtered.push((open.client, dropped));
             }
@@ -167,7 +246,12 @@ impl World {
         for host in 0..self.hosts.len() {
             let client = self.hosts[host].machine;
             for (call, dropped) in std::mem::take(&mut self.hosts[host].dropped_calls) {
-                if self.connection_verdict(client, dropped.machine, dropped.socket) == Verdict::Drop
+                let state = if dropped.was_connected {
+                    ConnectionState::Established
+                } else {
+                    ConnectionState::New
+                };
+                if self.verdict_in(state, client, dropped.machine, dropped.socket) == Verdict::Drop
                 {
                     self.hosts[host].dropped_calls.insert(call, dropped);
                     continue;

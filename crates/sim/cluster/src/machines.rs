@@ -84,6 +84,7 @@ impl World {
         self.hosts[usize::from(host)].dropped_calls.clear();
         self.break_machine_calls(time, host);
         self.set_firewall(time, host, Default::default());
+        self.hosts[usize::from(host)].channels = Default::default();
         self.queue.push(time, Some(ActorId::from(host)), Event::Host(HostInput::Lost));
         self.log.record_fault(
             time,

@@ -4,8 +4,9 @@ use bytes::Bytes;
 use member::{CallId, Input, LogEvent, LogMessage};
 use primitives::MessageKind;
 use primitives::fill;
-use proto::{Metadata, Profile, Status};
+use proto::{Connection, Metadata, Profile, Status};
 
+use crate::firewall::ConnectionState;
 use crate::flights::FlightRecord;
 use crate::network::Delivery;
 use crate::queue::Event;
@@ -321,7 +322,8 @@ impl World {
     ) -> Option<MemberIndex> {
         let line_calls = &mut self.hosts[usize::from(client.host)].line_calls;
         line_calls.record_sent(time, client.call, address, &start.method);
-        let (target, socket) = self.connect(time, client, address, &start.method)?;
+        let (target, socket) = self.connect(time, client, address, &start)?;
+        start.metadata.connection.client_pid = None;
 
         // The server knows the call by a number that is unique in the world.
         self.next_call += 1;
@@ -369,16 +371,29 @@ impl World {
         time: Micros,
         client: HostCall,
         address: &str,
-        method: &str,
+        start: &CallStart,
     ) -> Option<(ActorId, Socket)> {
+        let method = start.method.as_str();
         let from = self.machine_of(client.host);
         let mut found = None;
         if let Some((machine, socket)) = self.resolve_address(from, address) {
             let is_http = [proto::http::METHOD, proto::http::CONNECT].contains(&method)
                 || proto::tls::is_handshake(method);
-            match self.connection_verdict(from, machine, socket) {
+            let listener = self.listener_at(machine, socket, is_http);
+            // A plaintext HTTP request has a connection of its own.
+            let channel = match (start.metadata.connection.client_pid, listener) {
+                (Some(pid), Some(ActorId::Member(at))) if !is_http => {
+                    Some((pid, MemberIndex(at), socket.port))
+                }
+                _ => None,
+            };
+            let is_open = start.metadata.tls_session.is_some()
+                || channel.is_some_and(|it| self.has_channel(client.host, it));
+            let state = if is_open { ConnectionState::Established } else { ConnectionState::New };
+            match self.verdict_in(state, from, machine, socket) {
                 Verdict::Accept => {
-                    found = self.listener_at(machine, socket, is_http).zip(Some(socket))
+                    channel.into_iter().for_each(|it| self.record_channel(time, client.host, it));
+                    found = listener.zip(Some(socket));
                 }
                 Verdict::Reject => {}
                 Verdict::Drop => {
@@ -617,5 +632,7 @@ fn event_call_id(event: &Event) -> Option<(CallId, bool)> {
 
 /// Clears the metadata that only the listener may set, such as the certificate's common name.
 pub(crate) fn without_listener_metadata(metadata: Metadata) -> Metadata {
-    Metadata { common_name: None, at_metrics: false, connection: Default::default(), ..metadata }
+    let connection =
+        Connection { client_pid: metadata.connection.client_pid, ..Connection::default() };
+    Metadata { common_name: None, at_metrics: false, connection, ..metadata }
 }

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::PeerTls;
 use crate::data_dirs::DirKey;
 use crate::disk::Disk;
-use crate::firewall::DroppedCall;
+use crate::firewall::{Channels, DroppedCall};
 use crate::line_calls::LineCalls;
 use crate::open_files::OpenFiles;
 use crate::peer_tls::Link;
@@ -254,6 +254,7 @@ pub(crate) struct HostSlot {
     pub(crate) opened: BTreeSet<Socket>,
     /// `None` if it accepts everything.
     pub(crate) firewall: Option<Firewall>,
+    pub(crate) channels: Channels,
     /// The calls that a firewall is dropping, by the host's call number.
     pub(crate) dropped_calls: BTreeMap<u64, DroppedCall>,
     pub(crate) next_wake: Option<Micros>,
@@ -270,6 +271,7 @@ impl HostSlot {
             ports: Vec::new(),
             opened: BTreeSet::new(),
             firewall: None,
+            channels: Channels::default(),
             dropped_calls: BTreeMap::new(),
             next_wake: None,
             trace: ActorTrace::default(),

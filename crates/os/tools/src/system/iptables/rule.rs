@@ -230,7 +230,7 @@ impl Rule {
                     (_, is_new, is_established) if is_new == is_established => {
                         (Condition::Never, is_new != not)
                     }
-                    (_, is_new, _) => (Condition::Reply, is_new != not),
+                    (_, is_new, _) => (Condition::Established, is_new != not),
                 },
             );
         }

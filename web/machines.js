@@ -46,12 +46,13 @@ globalThis.etcdlabCall = (name, request) => {
 let reply;
 globalThis.etcdlabMachineReply = (bytes) => (reply = bytes);
 
-// A machine's state, as an image and the turns since. Without an image it begins at the initial state.
+// A machine's state, as an image and the calls since. Without an image it begins at the initial state.
 class Journal {
   image = null;
-  // The turns share one buffer, because allocating one costs as much as a small turn.
+  // The calls share one buffer, because allocating one costs as much as a small turn.
   bytes = new Uint8Array(0);
   ends = [];
+  names = [];
 
   /** @returns {number} */
   get length() {
@@ -62,23 +63,25 @@ class Journal {
   restart(image) {
     this.image = image;
     this.ends = [];
+    this.names = [];
   }
 
-  /** @param {Uint8Array} turn */
-  add(turn) {
-    const end = this.length + turn.length;
+  /** @type {(name: string, argument: Uint8Array) => void} */
+  add(name, argument) {
+    const end = this.length + argument.length;
     if (end > this.bytes.length) {
       const larger = new Uint8Array(2 * end);
       larger.set(this.bytes);
       this.bytes = larger;
     }
-    this.bytes.set(turn, this.length);
+    this.bytes.set(argument, this.length);
     this.ends.push(end);
+    this.names.push(name);
   }
 
-  /** @returns {Uint8Array[]} */
-  turns() {
-    return this.ends.map((end, at) => this.bytes.subarray(this.ends[at - 1] ?? 0, end));
+  /** @returns {[string, Uint8Array][]} The name and the argument of each call. */
+  calls() {
+    return this.ends.map((end, at) => [this.names[at], this.bytes.subarray(this.ends[at - 1] ?? 0, end)]);
   }
 }
 
@@ -159,7 +162,14 @@ export class Machines {
     const journal = this.journals[machine];
     if (journal.length > JOURNAL_BYTES_MAX && !this.waiting) journal.restart(this.instances[machine].capture());
     const result = this.call(machine, 'console_turn', bytes);
-    if (result) journal.add(bytes);
+    if (result) journal.add('console_turn', bytes);
+    return result;
+  }
+
+  /** @type {(machine: number, bytes: Uint8Array, isJournalled: boolean) => Uint8Array | undefined} */
+  ask(machine, bytes, isJournalled) {
+    const result = this.call(machine, 'console_ask', bytes);
+    if (result && isJournalled) this.journals[machine].add('console_ask', bytes);
     return result;
   }
 
@@ -170,7 +180,7 @@ export class Machines {
     const { machine } = this.waiting;
     this.waiting = null;
     this.restoreMachine(machine, this.journals[machine].image);
-    for (const turn of this.journals[machine].turns()) this.call(machine, 'console_turn', turn);
+    for (const [called, bytes] of this.journals[machine].calls()) this.call(machine, called, bytes);
   }
 
   // Leaves the waiting machine trapped, so that the page goes back to before its command.

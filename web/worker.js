@@ -134,7 +134,7 @@ function conductorWorker({ module, address }) {
     machines_are_waiting: () => machines.waiting !== null,
     offer_cancellation: () => self.postMessage({ canCancel: machines.waiting.name }),
     machine_turn: (machine, bytes) => machines.turn(machine, bytes),
-    ask_machine: (machine, bytes) => machines.call(machine, 'console_ask', bytes),
+    ask_machine: (machine, bytes, isJournalled) => machines.ask(machine, bytes, isJournalled),
     machine_trap: () => machines.trap,
     take_checkpoint: (id) => call(() => takeCheckpoint(id)),
     restore_checkpoint: (id, control) => call(() => restoreCheckpoint(id, control)),

@@ -2,7 +2,7 @@
 //!
 //! A reason is about the learner's closest attempt, and names one difference (`differences`).
 
-use host_query::{ClientEvent, ClientEventKind, Value};
+use host_query::{ClientEvent, ClientEventKind, ClientTally, Value};
 use primitives::{Sentence, fill};
 
 use crate::Facts;
@@ -67,10 +67,14 @@ impl Call {
         matches!(self.function, Function::Received | Function::Etcdctl)
     }
 
-    /// All requests or all commands, as the function says.
-    fn events<'f>(&self, facts: &Facts<'f>) -> impl DoubleEndedIterator<Item = &'f ClientEvent> {
+    fn event_kind(&self) -> ClientEventKind {
         let is_request = self.function == Function::Received;
-        let kind = if is_request { ClientEventKind::Request } else { ClientEventKind::Command };
+        if is_request { ClientEventKind::Request } else { ClientEventKind::Command }
+    }
+
+    /// The latest requests or commands, as the function says.
+    fn events<'f>(&self, facts: &Facts<'f>) -> impl DoubleEndedIterator<Item = &'f ClientEvent> {
+        let kind = self.event_kind();
         facts.situation.client_events.iter().filter(move |event| event.kind == kind)
     }
 
@@ -83,34 +87,43 @@ impl Call {
     }
 
     /// A failure counts only for a check that asks for one.
-    fn matching_events<'f>(&self, facts: &Facts<'f>) -> Vec<&'f ClientEvent> {
+    pub(crate) fn matches_event(&self, event: &ClientEvent) -> bool {
         let conditions = self.conditions();
         let wants_error = conditions.iter().any(|it| it.field == "error");
-        let matches = |event: &&ClientEvent| {
-            self.names(event)
-                && (wants_error || values(event, "error").next().is_none())
-                && conditions.iter().all(|condition| condition.holds(event))
-        };
-        self.events(facts).filter(matches).collect()
+        event.kind == self.event_kind()
+            && self.names(event)
+            && (wants_error || values(event, "error").next().is_none())
+            && conditions.iter().all(|condition| condition.holds(event))
+    }
+
+    /// One for each machine that has a match.
+    fn tallies<'f>(&self, facts: &Facts<'f>) -> impl Iterator<Item = &'f ClientTally> {
+        let term = self.remote_source();
+        facts.situation.client_tallies.iter().filter(move |tally| tally.term == term)
+    }
+
+    fn last_match<'f>(&self, facts: &Facts<'f>) -> Option<&'f ClientEvent> {
+        self.tallies(facts).map(|tally| &tally.last).max_by_key(|event| event.time_us)
     }
 
     pub(crate) fn evaluate_clients(&self, facts: &Facts<'_>) -> Value {
-        let found = self.matching_events(facts);
-        let time = |event: &&ClientEvent| count_value(event.time_us);
+        let last = self.last_match(facts);
         match self.field {
-            "first" => found.first().map_or(Value::None, time),
-            "last" => found.last().map_or(Value::None, time),
+            "first" => {
+                self.tallies(facts).map(|it| it.first_us).min().map_or(Value::None, count_value)
+            }
+            "last" => last.map_or(Value::None, |event| count_value(event.time_us)),
             "stdout" => {
-                let stdout = found.last().and_then(|event| values(event, "stdout").next());
+                let stdout = last.and_then(|event| values(event, "stdout").next());
                 stdout.map_or(Value::None, |text| Value::Text(text.into()))
             }
-            _ => count_value(found.len()),
+            _ => count_value(self.tallies(facts).map(|it| it.count).sum::<u64>()),
         }
     }
 
     /// Why nothing matches. `None` if something does.
     pub(crate) fn no_event_reason(&self, facts: &Facts<'_>) -> Option<Reason> {
-        if !self.matching_events(facts).is_empty() {
+        if self.last_match(facts).is_some() {
             return None;
         }
         // One command may send several requests, of which the closest is the attempt.
@@ -173,7 +186,7 @@ impl Call {
 
     /// The reason for a negated call that matches.
     pub(crate) fn forbidden_event_reason(&self, facts: &Facts<'_>) -> Option<Sentence> {
-        let attempt = subcommand(self.matching_events(facts).last()?);
+        let attempt = subcommand(self.last_match(facts)?);
         Some(fill("you used {0}, which the task does not allow", &[&attempt]))
     }
 }

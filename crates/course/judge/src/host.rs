@@ -25,7 +25,9 @@ impl Call {
         let matches = |text: &str| self.matches(text);
         match self.function {
             Function::Env => files.env(self.arg(0)).map_or(Value::None, Value::Text),
-            Function::Told => Value::Flag(matches(&files.output_since(since_us))),
+            Function::Told => Value::Flag(
+                self.forgotten_matches(facts) > 0 || matches(&files.output_since(since_us)),
+            ),
             Function::Running => {
                 Value::Flag(files.processes().iter().any(|(_, line)| matches(line)))
             }
@@ -54,7 +56,8 @@ impl Call {
             }
             Function::Events => {
                 let is_under = |key: &&Vec<u8>| key.starts_with(self.arg(0).as_bytes());
-                count_value(files.event_keys_since(since_us).iter().filter(is_under).count())
+                let latest = files.event_keys_since(since_us).iter().filter(is_under).count();
+                count_value(self.forgotten_matches(facts) + latest)
             }
             Function::Quote => self.evaluate_quote(facts).map_or(Value::None, Value::Text),
             Function::File => self.evaluate_file(facts),
@@ -151,22 +154,29 @@ impl Call {
             let counts = |line: &str| self.function == Function::Out || !is_literal_echo(line);
             return results.iter().any(|it| counts(&it.line) && pattern.regex.is_match(&it.output));
         }
-        let ended_so = |line: &str, code: i32| {
-            let ended = match self.arg(0) {
-                "rc==0" => code == 0,
-                "rc!=0" => code != 0,
-                _ => true,
-            };
-            ended && pattern.regex.is_match(line)
-        };
         // Check both lines and programs: a line only has its last command's status, and a builtin
         // is not a program.
-        results.iter().any(|result| ended_so(&result.line, result.code))
+        results.iter().any(|result| self.matches_exit(&result.line, result.code))
+            || self.forgotten_matches(facts) > 0
             || facts
                 .files
                 .exits_since(facts.situation.began_us)
                 .iter()
-                .any(|(line, code)| ended_so(line, *code))
+                .any(|(line, code)| self.matches_exit(line, *code))
+    }
+
+    /// Whether `ran` matches a command that has ended with this status.
+    pub(crate) fn matches_exit(&self, line: &str, status: i32) -> bool {
+        let is_wanted = match self.arg(0) {
+            "rc==0" => status == 0,
+            "rc!=0" => status != 0,
+            _ => true,
+        };
+        is_wanted && self.matches(line)
+    }
+
+    fn forgotten_matches(&self, facts: &Facts<'_>) -> usize {
+        facts.files.forgotten_matches(&self.remote_source(), facts.situation.began_us)
     }
 }
 

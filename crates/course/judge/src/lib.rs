@@ -18,6 +18,7 @@ mod parse;
 mod range;
 mod reasons;
 mod services;
+mod tallies;
 mod terms;
 #[cfg(test)]
 mod tests;
@@ -31,6 +32,7 @@ pub use board::is_met_on_board;
 use eval::Check;
 use parse::parse;
 pub use services::{Encryption, Etcd, EtcdSettings};
+pub use tallies::Tallies;
 use terms::Call;
 pub use traffic::TRAFFIC_LOG;
 
@@ -56,7 +58,7 @@ pub trait HostState {
     fn env(&self, name: &str) -> Option<String>;
     /// The ID and command line of each running process.
     fn processes(&self) -> Vec<(u32, String)>;
-    /// The command line and status of each program that exited after `since_us`.
+    /// The command line and status of the latest programs that exited after `since_us`.
     fn exits_since(&self, since_us: Micros) -> Vec<(String, i32)>;
     /// The console output after `since_us`, or its tail.
     fn output_since(&self, since_us: Micros) -> String;
@@ -64,6 +66,9 @@ pub trait HostState {
     fn watched_ranges(&self) -> Vec<(Vec<u8>, Vec<u8>)>;
     /// The keys of the events that those watchers received after `since_us`, or the latest of them.
     fn event_keys_since(&self, since_us: Micros) -> Vec<Vec<u8>>;
+    /// How often a term matched the exits, output or events after `since_us` that those three
+    /// functions no longer return. See [`Tallies`].
+    fn forgotten_matches(&self, term: &str, since_us: Micros) -> usize;
     /// The virtual time.
     fn now_us(&self) -> Micros;
     /// Whether `snapshot restore` accepts the file.

@@ -17,11 +17,13 @@ pub(crate) enum Term {
     },
 }
 
+#[derive(Clone)]
 pub(crate) struct Pattern {
     pub(crate) source: String,
     pub(crate) regex: Regex,
 }
 
+#[derive(Clone)]
 pub(crate) struct Call {
     pub(crate) function: Function,
     pub(crate) args: Vec<String>,

@@ -92,6 +92,10 @@ impl HostState for FakeHost {
         vec![b"a/1".to_vec(), b"a/2".to_vec(), b"b".to_vec()]
     }
 
+    fn forgotten_matches(&self, _: &str, _: u64) -> usize {
+        0
+    }
+
     fn now_us(&self) -> u64 {
         12_500_000
     }
@@ -225,6 +229,7 @@ fn fake_situation(look: &KeyQuery) -> CheckContext {
         PermissionView { read: true, write: false, key: b"a/".into(), range_end: b"a0".into() };
     CheckContext {
         client_events: Vec::new(),
+        client_tallies: Vec::new(),
         board: Vec::new(),
         looked: Some(KeyReply {
             member_id: 1,

@@ -1,5 +1,6 @@
 //! Records program activity for the goal checks of drills and lessons: recent console output, exit
 //! statuses, open watches and their events. Only the checks read it, so it cannot affect a run.
+//! Whatever a log has to forget is first counted for the current step's goals ([`Tallies`]).
 //!
 //! Lessons only refer to watches opened by console programs. Querying the members instead would
 //! cost a round trip each and add code to `lab.wasm`.
@@ -8,6 +9,8 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
+use host_query::{ClientTally, Step};
+use judge::{StepEvaluator, Tallies};
 use machine::StreamEvent;
 use posix::{Proc, ProcessGroup};
 use primitives::Micros;
@@ -15,8 +18,11 @@ use prost::Message as _;
 use proto::etcdserverpb::watch_request::RequestUnion;
 use proto::etcdserverpb::{WatchRequest, WatchResponse};
 use proto::method;
+use tools::client_log::{ClientLog, LogEntry};
 
-/// The maximum number of output bytes kept.
+use crate::client_events;
+
+/// The output is cut back to this many bytes whenever it has twice as many.
 const PRINTED_BYTES_MAX: usize = 32 << 10;
 /// The maximum number of events kept.
 const EVENTS_MAX: usize = 1024;
@@ -46,6 +52,25 @@ struct Inner {
     /// Keyed by call ID.
     streams: BTreeMap<u64, Watchers>,
     events: VecDeque<(Micros, Vec<u8>)>,
+    counted: CountedStep,
+}
+
+/// The step whose goals the machine counts for.
+#[derive(Clone, Default)]
+struct CountedStep {
+    since_us: Micros,
+    tallies: Tallies,
+}
+
+impl CountedStep {
+    fn add_client_entry(&mut self, entry: &LogEntry) {
+        if self.tallies.counts_client_events()
+            && entry.time_us() >= self.since_us
+            && let Some(event) = client_events::describe(entry)
+        {
+            self.tallies.add_client_event(&event);
+        }
+    }
 }
 
 /// The watchers of one stream.
@@ -57,14 +82,49 @@ struct Watchers {
 }
 
 impl ActivityLog {
+    pub(crate) fn begin_step(&self, step: &Step, now_us: Micros) {
+        let tallies = StepEvaluator::new(step).map(|it| Tallies::new(&it)).unwrap_or_default();
+        self.inner.borrow_mut().counted = CountedStep { since_us: now_us, tallies };
+    }
+
+    /// The counts of the step's requests and commands, including those that have not ended.
+    pub(crate) fn client_tallies(&self, log: &ClientLog) -> Vec<ClientTally> {
+        let mut so_far = self.inner.borrow().counted.clone();
+        log.open.borrow().iter().for_each(|entry| so_far.add_client_entry(entry));
+        so_far.tallies.into_client_tallies()
+    }
+
+    pub(crate) fn count_finished_clients(&self, log: &ClientLog) {
+        log.close_finished(|entry| self.inner.borrow_mut().counted.add_client_entry(entry));
+    }
+
+    /// Takes over the counts of a machine that is lost, since its requests have still happened.
+    pub(crate) fn continue_counts(&self, lost: &ActivityLog, log: &ClientLog) {
+        let mut counted = std::mem::take(&mut lost.inner.borrow_mut().counted);
+        log.open.borrow().iter().for_each(|entry| counted.add_client_entry(entry));
+        self.inner.borrow_mut().counted = counted;
+    }
+
+    pub(crate) fn forgotten_matches(&self, term: &str, since_us: Micros) -> usize {
+        let counted = &self.inner.borrow().counted;
+        if counted.since_us == since_us { counted.tallies.forgotten_matches(term) } else { 0 }
+    }
+
     pub(crate) fn record_output(&self, now: Micros, bytes: &[u8]) {
-        let mut inner = self.inner.borrow_mut();
-        let bytes = &bytes[bytes.len().saturating_sub(PRINTED_BYTES_MAX)..];
-        inner.printed.push_back((now, bytes.to_vec()));
-        inner.printed_bytes += bytes.len();
-        while inner.printed_bytes > PRINTED_BYTES_MAX {
-            let Some((_, old)) = inner.printed.pop_front() else { break };
-            inner.printed_bytes -= old.len();
+        let Inner { printed, printed_bytes, counted, .. } = &mut *self.inner.borrow_mut();
+        printed.push_back((now, bytes.to_vec()));
+        *printed_bytes += bytes.len();
+        if *printed_bytes <= 2 * PRINTED_BYTES_MAX {
+            return;
+        }
+        counted.tallies.forget_output(|| text_since(printed, counted.since_us));
+        while let Some((time, old)) = printed.pop_front() {
+            *printed_bytes -= old.len();
+            if let Some(room) = PRINTED_BYTES_MAX.checked_sub(*printed_bytes) {
+                let kept = old[old.len().saturating_sub(room)..].to_vec();
+                *printed_bytes += kept.len();
+                return printed.push_front((time, kept));
+            }
         }
     }
 
@@ -83,8 +143,11 @@ impl ActivityLog {
                 inner.jobs.remove(&oldest);
             }
         }
-        if inner.exits.len() >= EXITS_MAX {
-            inner.exits.pop_front();
+        if inner.exits.len() >= EXITS_MAX
+            && let Some((time, line, status)) = inner.exits.pop_front()
+            && time > inner.counted.since_us
+        {
+            inner.counted.tallies.forget_exit(&line, status);
         }
         inner.exits.push_back((now, line, status));
     }
@@ -119,10 +182,7 @@ impl ActivityLog {
 
     /// The retained output after `since_us`.
     pub(crate) fn output_since(&self, since_us: Micros) -> String {
-        let inner = self.inner.borrow();
-        let pieces = inner.printed.iter().filter(|(time, _)| *time > since_us);
-        let bytes: Vec<u8> = pieces.flat_map(|(_, bytes)| bytes.iter().copied()).collect();
-        String::from_utf8_lossy(&bytes).into_owned()
+        text_since(&self.inner.borrow().printed, since_us)
     }
 
     /// The retained program exits after `since_us`.
@@ -146,6 +206,12 @@ impl ActivityLog {
     }
 }
 
+fn text_since(printed: &VecDeque<(Micros, Vec<u8>)>, since_us: Micros) -> String {
+    let pieces = printed.iter().filter(|(time, _)| *time > since_us);
+    let bytes: Vec<u8> = pieces.flat_map(|(_, bytes)| bytes.iter().copied()).collect();
+    String::from_utf8_lossy(&bytes).into_owned()
+}
+
 impl Inner {
     fn record_watch_request(&mut self, call: u64, message: &Bytes) {
         let Some(watchers) = self.streams.get_mut(&call) else { return };
@@ -167,8 +233,11 @@ impl Inner {
             watchers.open.remove(&response.watch_id);
         }
         for key in response.events.into_iter().filter_map(|event| event.kv).map(|kv| kv.key) {
-            if self.events.len() >= EVENTS_MAX {
-                self.events.pop_front();
+            if self.events.len() >= EVENTS_MAX
+                && let Some((time, key)) = self.events.pop_front()
+                && time > self.counted.since_us
+            {
+                self.counted.tallies.forget_event(&key);
             }
             self.events.push_back((now, key.to_vec()));
         }
@@ -185,7 +254,7 @@ mod tests {
         activity.record_output(5, b"before");
         activity.record_output(6, &[b'x'; PRINTED_BYTES_MAX * 2]);
         activity.record_output(7, b"after");
-        assert!(activity.output_since(0).len() <= PRINTED_BYTES_MAX);
+        assert!(activity.output_since(0).len() <= PRINTED_BYTES_MAX + "after".len());
         assert_eq!(activity.output_since(6), "after");
         assert!(!activity.output_since(0).contains("before"));
     }

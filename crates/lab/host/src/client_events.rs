@@ -14,20 +14,21 @@ use proto::etcdserverpb::compare::{CompareResult, TargetUnion};
 use proto::etcdserverpb::{Compare, RequestOp, TxnRequest, request_op};
 use proto::{http, json, method};
 use serde_json::Value;
-use tools::client_log::{ClientLog, CommandState, LoggedCall, LoggedCommand};
+use tools::client_log::{ClientLog, CommandState, LogEntry, LoggedCall, LoggedCommand};
 
 type Fields = Vec<(String, String)>;
 
-/// The commands and requests after `since_us`.
+/// The recent and the unfinished commands and requests after `since_us`.
 pub(crate) fn since(log: &ClientLog, since_us: Micros) -> Vec<ClientEvent> {
-    let mut events = Vec::new();
-    for command in log.commands.borrow().iter().filter(|it| it.borrow().time_us >= since_us) {
-        events.push(describe_command(&command.borrow()));
+    let (recent, open) = (log.recent.borrow(), log.open.borrow());
+    recent.iter().chain(&*open).filter(|it| it.time_us() >= since_us).filter_map(describe).collect()
+}
+
+pub(crate) fn describe(entry: &LogEntry) -> Option<ClientEvent> {
+    match entry {
+        LogEntry::Command(command) => Some(describe_command(&command.borrow())),
+        LogEntry::Call(call) => describe_call(&call.borrow()),
     }
-    for call in log.calls.borrow().iter().filter(|it| it.borrow().time_us >= since_us) {
-        events.extend(describe_call(&call.borrow()));
-    }
-    events
 }
 
 fn field(name: &str, value: impl Into<String>) -> (String, String) {

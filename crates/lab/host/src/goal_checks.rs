@@ -107,6 +107,10 @@ impl HostState for HostFiles<'_> {
         self.activity.event_keys_since(since_us)
     }
 
+    fn forgotten_matches(&self, term: &str, since_us: Micros) -> usize {
+        self.activity.forgotten_matches(term, since_us)
+    }
+
     fn now_us(&self) -> Micros {
         self.kernel.now_us()
     }

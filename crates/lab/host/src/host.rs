@@ -35,6 +35,7 @@ pub struct Host {
     consoles: Rc<Consoles>,
     init: systemd::Init,
     observer: Rc<Observer>,
+    client_log: Rc<ClientLog>,
     explainer: Explainer,
 }
 
@@ -76,7 +77,8 @@ impl Host {
             }
         });
         machine.kernel().extensions().add(Rc::new(downloads));
-        let mut host = Host { options, machine, consoles, init, observer, explainer };
+        let client_log = kernel.extensions().get_or_default::<ClientLog>();
+        let mut host = Host { options, machine, consoles, init, observer, client_log, explainer };
         #[cfg(feature = "kubernetes")]
         if host.options.has_kubernetes {
             for (path, text) in kubelet::FILES {
@@ -94,6 +96,7 @@ impl Host {
         let next = Host::with_explainer(self.options.clone(), self.explainer);
         let own = self.consoles.all().into_iter().filter(|(at, _)| *at < consoles::FIRST_LOGIN);
         let open: Vec<u64> = own.flat_map(|(_, console)| console.pending_execs()).collect();
+        next.consoles.activity.continue_counts(&self.consoles.activity, &self.client_log);
         self.machine.hand_over_to(&next.machine);
         *self = next;
         let end = |exec| {
@@ -242,6 +245,7 @@ impl Actor for Host {
         for (_, console) in self.consoles.all() {
             outputs.extend(console.machine.keyboard().take_echo_changes());
         }
+        self.consoles.activity.count_finished_clients(&self.client_log);
         outputs.extend(self.machine.take_outputs());
         self.observer.prepend_to(&mut outputs, &self.machine);
         outputs
@@ -282,9 +286,14 @@ impl actor::Console for Host {
                 let files = HostFiles { kernel: &*self.machine.kernel(), activity, env };
                 return goal_checks::evaluate_goals(&files, &step, situation.as_deref());
             }
+            HostQuery::BeginStep { step, now_us } => {
+                self.consoles.activity.begin_step(&step, now_us);
+                return HostReply::StepBegun;
+            }
             HostQuery::ClientEvents { since_us } => {
-                let log = self.machine.kernel().extensions().get_or_default::<ClientLog>();
-                return HostReply::ClientEvents(client_events::since(&log, since_us));
+                let log = &self.client_log;
+                let tallies = self.consoles.activity.client_tallies(log);
+                return HostReply::ClientEvents(client_events::since(log, since_us), tallies);
             }
             HostQuery::Inspect => return HostReply::Inspection(self.inspect()),
             HostQuery::Kubernetes(question) => {

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 
 use cluster::{HostQuery, HostReply};
 use frame::{
-    CheckContext, ClientEvent, CommandResult, KeyQuery, KeyReply, Micros, RESULT_BEGINNING_BYTES,
-    RESULT_BYTES_MAX, RESULTS_BYTES_MAX, RESULTS_MAX, RemoteTerm, Step, StepEvaluation, Value,
+    CheckContext, ClientEvent, ClientTally, CommandResult, KeyQuery, KeyReply, Micros,
+    RESULT_BEGINNING_BYTES, RESULT_BYTES_MAX, RESULTS_BYTES_MAX, RemoteTerm, Step, StepEvaluation,
+    Value,
 };
 
 use crate::console_output::decode_lossy;
@@ -70,9 +71,6 @@ impl StepState {
             line.truncate(end.unwrap_or(line.len()));
         }
         let output = decode_lossy(&output[start..output.len().min(start + RESULT_BYTES_MAX)]);
-        if self.results.len() >= RESULTS_MAX {
-            self.results.remove(0);
-        }
 
         let stdout = self.stdouts.remove(&exec).unwrap_or_default();
         let stdout = (stdout.len() <= RESULT_BEGINNING_BYTES).then(|| decode_lossy(&stdout));
@@ -105,6 +103,9 @@ impl Lab {
                 HostReply::Judged(Err(text)) => return Err(text),
                 _ => return Err("the console has no judge".into()),
             };
+        for machine in &self.machines {
+            machine.console.ask(HostQuery::BeginStep { step: step.clone(), now_us: self.now() });
+        }
         self.step = Some(StepState {
             step,
             key_query,
@@ -129,6 +130,8 @@ impl Lab {
     /// Evaluates the step's goals. The first evaluation also stores its saved values.
     pub fn judge_step(&mut self, key_reply: Option<KeyReply>) -> Result<StepEvaluation, String> {
         let Some(state) = &self.step else { return Err("no step has begun".into()) };
+        let (client_events, client_tallies) =
+            if state.needs_client_events { self.client_activity() } else { Default::default() };
         let mut situation = CheckContext {
             looked: key_reply,
             epoch_us: crate::EPOCH_US,
@@ -136,11 +139,8 @@ impl Lab {
             results: state.results.clone(),
             saved: state.saved.clone().unwrap_or_default(),
             elsewhere: self.evaluate_remote_terms(state),
-            client_events: if state.needs_client_events {
-                self.client_events()
-            } else {
-                Vec::new()
-            },
+            client_events,
+            client_tallies,
             ..self.world.situation()
         };
         let step = state.step.clone();
@@ -153,14 +153,19 @@ impl Lab {
         self.evaluate_goals(&step, situation)
     }
 
-    /// The commands and requests of etcdctl on all machines since the step began, oldest first.
+    /// The latest commands and requests of etcdctl on all machines since the step began, oldest first.
     pub fn client_events(&self) -> Vec<ClientEvent> {
+        self.client_activity().0
+    }
+
+    fn client_activity(&self) -> (Vec<ClientEvent>, Vec<ClientTally>) {
         let since_us = self.step.as_ref().map_or(0, |state| state.began_us);
-        let mut all = Vec::new();
+        let (mut all, mut all_tallies) = (Vec::new(), Vec::new());
         for machine in &self.machines {
-            if let HostReply::ClientEvents(events) =
+            if let HostReply::ClientEvents(events, tallies) =
                 machine.console.ask(HostQuery::ClientEvents { since_us })
             {
+                all_tallies.extend(tallies);
                 for event in events {
                     // A sort would add its code to `lab.wasm`, and the events are nearly in order.
                     all.insert(
@@ -170,7 +175,7 @@ impl Lab {
                 }
             }
         }
-        all
+        (all, all_tallies)
     }
 
     /// Evaluates each term with the judge on its machine.

@@ -78,6 +78,38 @@ fn requests_and_commands_are_seen_however_they_were_typed() {
 }
 
 #[test]
+fn a_goal_sees_the_whole_step_however_much_happens_in_it() {
+    let flood = "etcdctl watch --prefix k/ > /dev/null &\n\
+                 etcdctl put first $(printf %05000d 1); etcdctl del first; echo early-bird; sleep 1\n\
+                 for i in $(seq 400); do etcdctl put k/$i v; done > /dev/null\n\
+                 for i in 1 2 3; do printf 'put k/%s v\\n' $(seq 100) | { echo; cat; echo; echo; } | etcdctl txn; done\n\
+                 etcdctl del --prefix k/; seq 20000; sleep 1";
+    let checks = [
+        "received(Put)==401 && etcdctl(put)==401",
+        "received(Put, key=first, value~001) && etcdctl(put, arg~001)==1",
+        "received(Put).first < received(DeleteRange, key=first).last",
+        "ran(/^etcdctl del first/, rc==0) && !ran(/^etcdctl del first/, rc!=0)",
+        "told(/early-bird/) && !told(/late-bird/)",
+        "events(k/)==1100",
+        "out(/early-bird/)",
+        "!received(DeleteRange, key=first)",
+    ];
+    let mut session = plain();
+    let mut found = reasons(&mut session, &(flood.to_string() + &"\n:".repeat(70)), &checks);
+    assert_eq!(found.pop().unwrap(), "you used del, which the task does not allow");
+    assert_eq!(found, [""; 7]);
+
+    let next_step = ["!received(Put) && !ran(/del first/) && !told(/early-bird/) && events(k/)==0"];
+    assert_eq!(reasons(&mut session, "", &next_step), [""]);
+}
+
+#[test]
+fn every_message_of_a_stream_counts() {
+    let lines = "timeout 12 etcdctl lease keep-alive $(etcdctl lease grant 2 | cut -d' ' -f2)";
+    assert_eq!(reasons(&mut plain(), lines, &["received(LeaseKeepAlive)>10"]), [""]);
+}
+
+#[test]
 fn requests_from_other_machines_are_seen_in_order() {
     let machine = |name: &str, address: &str| MachineOptions {
         name: name.into(),

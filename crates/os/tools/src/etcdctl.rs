@@ -175,6 +175,7 @@ impl Adapter {
             is_tls: metadata.tls_session.is_some(),
             request: Bytes::new(),
             response: None,
+            is_routine: false,
         }
     }
 
@@ -231,16 +232,16 @@ struct StreamAdapter<'a> {
     sent_count: Cell<usize>,
 }
 
-/// A keep-alive sends for ever, and must not displace everything else in the log.
-const LOGGED_MESSAGES_MAX: usize = 8;
+/// The later messages of a stream are [routine](LoggedCall::is_routine).
+const FIRST_MESSAGES: usize = 8;
 
 impl Stream for StreamAdapter<'_> {
     fn send(&self, message: Bytes) {
-        if self.sent_count.replace(self.sent_count.get() + 1) < LOGGED_MESSAGES_MAX {
-            let time_us = self.adapter.now_us();
-            let call = LoggedCall { time_us, request: message.clone(), ..self.call.clone() };
-            self.unanswered.borrow_mut().push_back(self.adapter.log.add_call(call));
-        }
+        let is_routine = self.sent_count.replace(self.sent_count.get() + 1) >= FIRST_MESSAGES;
+        let time_us = self.adapter.now_us();
+        let call =
+            LoggedCall { time_us, request: message.clone(), is_routine, ..self.call.clone() };
+        self.unanswered.borrow_mut().push_back(self.adapter.log.add_call(call));
         self.stream.send(message);
     }
 

@@ -54,8 +54,10 @@ extern "C" {
     /// Runs one turn. `None` after a trap, or while a machine waits.
     pub(crate) fn machine_turn(machine: u16, bytes: &[u8]) -> Option<Vec<u8>>;
 
-    /// Answers a read-only query outside the turns. `None` in the same cases.
-    pub(crate) fn ask_machine(machine: u16, bytes: Vec<u8>) -> Option<Vec<u8>>;
+    /// Answers a query outside the turns. `None` in the same cases. One that changes later answers
+    /// must be journalled, so that it is repeated if the machine is put back after a download.
+    pub(crate) fn ask_machine(machine: u16, bytes: Vec<u8>, is_journalled: bool)
+    -> Option<Vec<u8>>;
 
     /// The text of the machines' newest trap.
     pub(crate) fn machine_trap() -> Option<String>;

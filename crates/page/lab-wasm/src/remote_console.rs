@@ -81,12 +81,19 @@ impl Console for RemoteConsole {
     }
 
     fn ask(&self, question: HostQuery) -> HostReply {
-        let query =
-            || self.decode_reply(hooks::ask_machine(self.machine, frame::encode(&question)));
+        let is_journalled = matches!(question, HostQuery::BeginStep { .. });
+        let query = || {
+            self.decode_reply(hooks::ask_machine(
+                self.machine,
+                frame::encode(&question),
+                is_journalled,
+            ))
+        };
         hooks::machines_are_ready().then(query).flatten().unwrap_or_else(|| match question {
             HostQuery::Complete { .. } => HostReply::Completion(frame::Completion::default()),
             HostQuery::Judge { .. } => HostReply::Judged(Err(NO_ANSWER.into())),
-            HostQuery::ClientEvents { .. } => HostReply::ClientEvents(Vec::new()),
+            HostQuery::BeginStep { .. } => HostReply::StepBegun,
+            HostQuery::ClientEvents { .. } => HostReply::ClientEvents(Vec::new(), Vec::new()),
             HostQuery::Kubernetes(_) => HostReply::Kubernetes(Vec::new()),
             HostQuery::Inspect => HostReply::Inspection(Vec::new()),
         })

@@ -4,7 +4,9 @@ use core::net::Ipv4Addr;
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use host_query::{CheckContext, ClientEvent, Completion, RemoteTerm, Step, StepEvaluation};
+use host_query::{
+    CheckContext, ClientEvent, ClientTally, Completion, RemoteTerm, Step, StepEvaluation,
+};
 use key_query::{KeyQuery, KeyReply};
 use member_config::{DiskFile, KeyFiles};
 use primitives::Micros;
@@ -174,7 +176,11 @@ pub enum HostQuery {
     Complete { console: u16, line: String, cursor: u32, looked: Option<Box<KeyReply>> },
     /// Evaluates a step's goals. Without a situation, asks which data is needed for that.
     Judge { step: Step, situation: Option<Box<CheckContext>> },
-    /// The commands and requests of the host's etcdctl processes after that time.
+    /// From now on, the host counts what this step's goals ask for. This changes its later answers,
+    /// but not its turns.
+    BeginStep { step: Step, now_us: Micros },
+    /// The latest commands and requests of the host's etcdctl processes after that time, and the
+    /// current step's counts of all of them.
     ClientEvents { since_us: Micros },
     /// A `KubeQuery`, which only a machine with Kubernetes reads.
     Kubernetes(Vec<u8>),
@@ -196,7 +202,8 @@ pub enum HostReply {
     },
     /// The error describes the part of the step that cannot be parsed.
     Judged(Result<StepEvaluation, String>),
-    ClientEvents(Vec<ClientEvent>),
+    StepBegun,
+    ClientEvents(Vec<ClientEvent>, Vec<ClientTally>),
     /// A `KubeReply`; empty without Kubernetes.
     Kubernetes(Vec<u8>),
     /// Only crate `why` decodes it.

@@ -53,15 +53,27 @@ pub struct CheckContext {
     pub members: Vec<MemberFacts>,
     /// Blocked links as (from, to) names.
     pub cuts: Vec<(String, String)>,
-    /// The commands that ended since the step began, oldest first, at most [`RESULTS_MAX`].
+    /// The commands that ended since the step began, oldest first.
     pub results: Vec<CommandResult>,
     pub saved: Vec<(String, Value)>,
     /// Terms evaluated on other machines.
     pub elsewhere: Vec<RemoteTerm>,
     /// In manual mode, the values of the terms about the board, such as `stored(m2,x)`.
     pub board: Vec<(String, Value)>,
-    /// The events of all machines since the step began, oldest first. Empty unless a check needs them.
+    /// The latest events of all machines since the step began, oldest first, for the reasons of unmet
+    /// goals. Empty unless a check needs them.
     pub client_events: Vec<ClientEvent>,
+    /// Each machine's counts of all its events since then.
+    pub client_tallies: Vec<ClientTally>,
+}
+
+/// The events on one machine that match one `received` or `etcdctl` term.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClientTally {
+    pub term: String,
+    pub count: u64,
+    pub first_us: Micros,
+    pub last: ClientEvent,
 }
 
 /// A run of etcdctl or etcdutl, or a request of one that reached etcd.
@@ -92,9 +104,8 @@ pub struct RemoteTerm {
     pub value: Value,
 }
 
-/// Limits on the number of results kept and on one command's output. Once all outputs together
-/// exceed `RESULTS_BYTES_MAX`, the oldest are truncated to `RESULT_BEGINNING_BYTES`.
-pub const RESULTS_MAX: usize = 64;
+/// The limit on one command's output. Once all outputs together exceed `RESULTS_BYTES_MAX`, the
+/// oldest are truncated to `RESULT_BEGINNING_BYTES`.
 pub const RESULT_BYTES_MAX: usize = 256 << 10;
 pub const RESULT_BEGINNING_BYTES: usize = 4 << 10;
 pub const RESULTS_BYTES_MAX: usize = 512 << 10;

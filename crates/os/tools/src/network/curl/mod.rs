@@ -283,6 +283,7 @@ impl Transfer<'_> {
                 is_tls: url.is_secure,
                 request: message.clone(),
                 response: None,
+                is_routine: false,
             })
         });
 

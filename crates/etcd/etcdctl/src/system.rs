@@ -165,6 +165,10 @@ pub trait System {
     /// Resolves once no other process holds the lock on the database at `path`, or immediately for
     /// any other file. Later reads see the holder's final writes.
     fn lock_file<'a>(&'a self, path: &'a str) -> LocalFuture<'a, ()>;
+    /// Resolves once the process may prompt for a password.
+    fn before_password_prompt(&self) -> LocalFuture<'_, ()> {
+        Box::pin(async {})
+    }
     /// Called before a command uses a database file. The native tools warn if it is behind its WAL.
     fn check_database(&self, _path: &str) {}
     /// Sixty-four random bits from the session's seed, or from the operating system.
@@ -191,6 +195,7 @@ pub(crate) async fn prompt_password(system: &dyn System, prompt: &str) -> String
             system.print(true, b"stty: 'standard input': Inappropriate ioctl for device\n");
         }
     };
+    system.before_password_prompt().await;
     system.set_echo(false);
     system.print(false, prompt.as_bytes());
     hide();

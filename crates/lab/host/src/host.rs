@@ -7,7 +7,7 @@ use bash::Commands;
 use bytes::Bytes;
 use host_query::Observation;
 use machine::Machine;
-use posix::{ByteString, Jq, Program, User, path};
+use posix::{ByteString, Fd, Jq, Program, User, path};
 use proto::Profile;
 use tools::client_log::ClientLog;
 
@@ -112,6 +112,12 @@ impl Host {
     /// The machine's first console.
     fn first_console(&self) -> Rc<Console> {
         self.consoles.get_or_open_local(0, None)
+    }
+
+    /// Makes the first console's entries a script. A program in it that needs a keyboard calls
+    /// `refuse` with a message and then hangs, so that no later line runs.
+    pub fn begin_script(&mut self, refuse: impl Fn(String) + 'static) {
+        self.first_console().next_stdin.set(Some(Fd::Script(Rc::new(refuse))));
     }
 
     /// Sets the jq implementation, for builds that do not include one.

@@ -49,14 +49,14 @@ fn login_account(consoles: &Consoles, name: &str) -> Result<Account, Status> {
 async fn serve_login(consoles: &Rc<Consoles>, visit: ServerCall) {
     let first =
         visit.next_message().await.and_then(|message| primitives::decode::<Login>(&message).ok());
-    let Some(Login { user, command }) = first else { return };
+    let Some(Login { user, command, is_from_script }) = first else { return };
     let account = match login_account(consoles, &user) {
         Ok(account) => account,
         Err(status) => return visit.end(Err(status)),
     };
     let visit = Rc::new(visit);
     match command {
-        Some(command) => run_command(consoles, &account, &command, visit).await,
+        Some(command) => run_command(consoles, &account, &command, is_from_script, visit).await,
         None => {
             let number = consoles.open_login(&account, visit.clone());
             visit.send(
@@ -79,12 +79,17 @@ async fn run_command(
     consoles: &Rc<Consoles>,
     account: &Account,
     command: &str,
+    is_from_script: bool,
     visit: Rc<ServerCall>,
 ) {
     let machine = consoles.machine().with_console(false, Rc::new(())).for_user(account.user);
     let kernel = machine.kernel();
     let (input, stdin) = pipe(PIPE_BYTES);
-    let mut io = Io::console(&kernel).with_fd(0, Fd::Reader(stdin));
+    let client = visit.clone();
+    let refuse =
+        move |text| client.send(primitives::encode(&ServerMessage::RefuseScript(text)).into());
+    let stdin = if is_from_script { Fd::Script(Rc::new(refuse)) } else { Fd::Reader(stdin) };
+    let mut io = Io::console(&kernel).with_fd(0, stdin);
     let mut readers = Vec::new();
     for (fd, to_message) in
         [(1, ServerMessage::Out as fn(Vec<u8>) -> ServerMessage), (2, ServerMessage::Err)]

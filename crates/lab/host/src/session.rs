@@ -18,7 +18,7 @@ use bash::lang::{Continuation, ParsedInput};
 use bash::{Flow, RunResult, Shell};
 use bytes::Bytes;
 use machine::{Line, Machine, ServerCall};
-use posix::{Io, Kernel, Outcome, Proc, ProcessGroup, Reports, SIGHUP, SIGINT};
+use posix::{Fd, Io, Kernel, Outcome, Proc, ProcessGroup, Reports, SIGHUP, SIGINT};
 
 use crate::listeners::Listeners;
 use crate::observer::Observer;
@@ -29,6 +29,8 @@ pub(crate) struct Console {
     pub(crate) listeners: Rc<Listeners>,
     /// Queued entries, if the console is not a terminal.
     pub(crate) lines: RefCell<VecDeque<(u64, String)>>,
+    /// The standard input of those entries, from the next one on.
+    pub(crate) next_stdin: Cell<Option<Fd>>,
     pub(crate) cwd: RefCell<String>,
     /// The shell's view of the machine, with its user and umask.
     pub(crate) kernel: RefCell<Rc<dyn Kernel>>,
@@ -71,6 +73,7 @@ impl Console {
             user,
             connection,
             lines: RefCell::default(),
+            next_stdin: Cell::default(),
             cwd: RefCell::new(cwd),
             env: RefCell::default(),
             busy: Cell::new(false),
@@ -210,9 +213,10 @@ impl Console {
 
 /// A console whose entries are read whole.
 pub(crate) async fn run_batch_loop(mut shell: Shell, console: Rc<Console>) {
-    let io = Io::console(shell.kernel());
+    let mut io = Io::console(shell.kernel());
     loop {
         let (exec, line) = console.next_line().await;
+        console.next_stdin.take().into_iter().for_each(|stdin| io.set(0, stdin));
         console.begin_command(&mut shell, exec);
         let run = console.run_interruptible(run_entry(&mut shell, &console, &line, &io)).await;
         let code = console.finish_command(&mut shell, run);
@@ -364,10 +368,7 @@ async fn handle_unexpected_eof(
     match shell.parse(text) {
         Err(error) => Err(shell.report_syntax_error(&error, io).await),
         Ok(list) => {
-            if let Continuation::HeredocEnd { text, from, .. } = wanted {
-                let warning = format!(
-                    "warning: here-document at line {from} delimited by end-of-file (wanted `{text}')"
-                );
+            if let Some(warning) = wanted.end_of_file_warning() {
                 shell.print_error(io, warning).await;
             }
             Ok(list)

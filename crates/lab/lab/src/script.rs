@@ -64,7 +64,9 @@ impl Script {
                 None => {
                     // If there is no leader, the command reports that itself.
                     let _ = session.run_to_first_leader(until);
+                    session.lab_mut().block_time_commands(true);
                     session.exec(&line.line, until);
+                    session.lab_mut().block_time_commands(false);
                 }
             }
         }

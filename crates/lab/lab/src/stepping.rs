@@ -4,10 +4,18 @@ use cluster::{RaftState, Window, World};
 use frame::StepTarget;
 use member::Input;
 
-use crate::Micros;
+use crate::{Lab, Micros};
 
 /// Virtual time after which a step gives up.
 pub const STEP_US_MAX: Micros = 60_000_000;
+
+impl Lab {
+    /// Sets whether `lab run` and `lab step` last until their moment, for a runner that cannot
+    /// pause. Otherwise they return at once, with a [`LabEvent::Time`](crate::LabEvent::Time).
+    pub fn block_time_commands(&mut self, blocks: bool) {
+        self.world.block_time_commands(blocks.then_some(STEP_US_MAX));
+    }
+}
 
 /// The state compared before and after a window: each live member's latest raft state. Ended
 /// members are left out, so a leader's exit does not count as a role change.

@@ -23,6 +23,9 @@ pub const FILE_NAME: &str = "etcd-lab-session.sh";
 /// Shorter gaps between commands are dropped.
 const SLEEP_MIN_US: Micros = 100_000;
 const EDITORS: [&str; 5] = ["vi", "vim", "view", "nano", "editor"];
+/// In the page these commands return at once, and the script's `sleep`s stand for the time after them.
+const WITHOUT_PAUSES: &str =
+    "lab() { case $1 in run|step) ;; *) command lab \"$@\";; esac; }  # the sleeps keep the time\n";
 const EDITED_FILE: &str = "/tmp/etcd-lab-edited";
 
 /// A command with everything that was typed into it.
@@ -38,6 +41,8 @@ struct Command {
     end_us: Option<Micros>,
     status: i32,
     is_interrupted: bool,
+    /// Ctrl-D has ended its input.
+    has_end_of_input: bool,
     stdin: String,
     /// The last text that its editor saved under each name. An empty name is the file that it opened.
     saves: Vec<(String, String)>,
@@ -48,6 +53,8 @@ struct Command {
 struct Shell {
     /// `None` on the first machine.
     machine: Option<String>,
+    /// The user that `su` or `sudo` has switched to.
+    user: Option<String>,
     /// Earlier lines that changed its directory or variables, which each `ssh` must repeat.
     prelude: String,
     /// It is the script's own shell.
@@ -60,6 +67,9 @@ pub fn export(log: &SessionLog, scenes: &[Scene]) -> String {
     let mut commands = group_commands(log);
     let scene = take_scene(log, scenes, &mut commands);
     let mut script = format_header(log, scene);
+    if commands.iter().any(|it| ["lab run", "lab step"].iter().any(|verb| it.text.contains(verb))) {
+        script += WITHOUT_PAUSES;
+    }
     let mut now_us = commands.first().map_or(log.end_us, |first| first.start_us);
     for entry in to_entries(log, &commands, Purpose::Script) {
         script += &sleep_command(now_us, entry.start_us);
@@ -110,6 +120,13 @@ fn to_entries(log: &SessionLog, commands: &[Command], purpose: Purpose) -> Vec<E
         let is_ended =
             command.is_interrupted || (command.end_us.is_none() && purpose == Purpose::Script);
         let mut text = command.to_non_interactive(is_ended.then_some(end_us));
+        // A script is refused if a program waits for the keyboard, so give it the input that it got.
+        let has_waited = is_ended || command.has_end_of_input;
+        if purpose == Purpose::Script && has_waited && command.has_no_input() && !is_comment(&text)
+        {
+            let is_simple = is_simple_command(&text);
+            text = if is_simple { text } else { format!("{{ {text}\n}}") } + " < /dev/null";
+        }
         let mut is_main = true;
         needs_subshells |= text.contains("cd ");
         if !command.terminal.is_empty() {
@@ -121,8 +138,9 @@ fn to_entries(log: &SessionLog, commands: &[Command], purpose: Purpose) -> Vec<E
                 vec![Shell { machine, is_main, ..Shell::default() }]
             });
             // These programs do the same in every shell that is in the home directory.
-            let is_local =
-                shells.last().is_some_and(|it| it.machine.is_none() && it.prelude.is_empty());
+            let is_local = shells.last().is_some_and(|it| {
+                it.machine.is_none() && it.user.is_none() && it.prelude.is_empty()
+            });
             let is_client =
                 ["etcdctl ", "kubectl ", "lab "].iter().any(|it| command.text.starts_with(it));
             match wrap_for_shell(shells, command, &text) {
@@ -184,6 +202,7 @@ fn group_commands(log: &SessionLog) -> Vec<Command> {
             (SessionInput::Interrupt { .. } | SessionInput::Suspend { .. }, Some(open)) => {
                 open.is_interrupted = true
             }
+            (SessionInput::EndOfInput { .. }, Some(open)) => open.has_end_of_input = true,
             (SessionInput::EndOfInput { .. }, None) => {
                 commands.push(new(terminal, "logout".into()))
             }
@@ -215,6 +234,10 @@ fn group_commands(log: &SessionLog) -> Vec<Command> {
 }
 
 impl Command {
+    fn has_no_input(&self) -> bool {
+        self.stdin.is_empty() && self.saves.is_empty()
+    }
+
     fn record_editor_save(&mut self, name: &str, text: &str) {
         self.saves.retain(|(saved, _)| saved != name);
         self.saves.push((name.into(), text.into()));
@@ -282,18 +305,23 @@ impl Command {
 fn wrap_for_shell(shells: &mut Vec<Shell>, command: &Command, text: &str) -> Option<String> {
     let words: Vec<&str> = command.text.split_whitespace().collect();
     let shell = shells.last_mut()?;
-    let login = match words[..] {
-        ["exit" | "logout"] | ["exit", _] => {
-            shells.truncate((shells.len() - 1).max(1));
-            return None;
-        }
-        ["ssh", machine] if command.status == 0 => Some(Some(machine.to_string())),
-        ["sudo", "-i" | "-s"] | ["sudo", "su"] | ["sudo", "su", "-"] => Some(shell.machine.clone()),
-        _ => None,
-    };
-    if let Some(machine) = login {
-        let is_main = shell.is_main && machine.is_none();
-        shells.push(Shell { machine, is_main, prelude: String::new() });
+    if let ["exit" | "logout"] | ["exit", _] = words[..] {
+        shells.truncate((shells.len() - 1).max(1));
+        return None;
+    }
+    if let Some(login) = parse_login(&words).filter(|_| is_simple_command(&command.text)) {
+        let is_main = shell.is_main;
+        let next = match login {
+            Login::Machine(machine) => Shell { machine: Some(machine), ..Shell::default() },
+            Login::User("root") if is_main => Shell { is_main, ..Shell::default() },
+            Login::User(user) => {
+                // `ssh` logs in as root unless it names another user.
+                let is_default = user == "root" && !shell.machine.iter().any(|it| it.contains('@'));
+                let user = (!is_default).then(|| user.into());
+                Shell { machine: shell.machine.clone(), user, ..Shell::default() }
+            }
+        };
+        shells.extend((command.status == 0).then_some(next));
         return None;
     }
     if shell.is_main || words.is_empty() || is_comment(text) {
@@ -309,10 +337,56 @@ fn wrap_for_shell(shells: &mut Vec<Shell>, command: &Command, text: &str) -> Opt
     if changes_shell && command.status == 0 {
         shell.prelude += &format!("{text}\n");
     }
+    let whole = match &shell.user {
+        Some(user) => {
+            format!("sudo su - {} -s /bin/bash -c {}", quote_word(user), quote_word(&whole))
+        }
+        None if shell.machine.is_none() => format!("(cd; {whole}\n)"),
+        None => whole,
+    };
     Some(match &shell.machine {
         Some(machine) => format!("ssh {} {}", quote_word(machine), quote_word(&whole)),
-        None => format!("(cd; {whole}\n)"),
+        None => whole,
     })
+}
+
+/// A command that opens another shell.
+enum Login<'w> {
+    /// `[USER@]HOST`.
+    Machine(String),
+    User(&'w str),
+}
+
+fn parse_login<'w>(words: &[&'w str]) -> Option<Login<'w>> {
+    let (program, mut rest) = words.split_first()?;
+    let mut options = Vec::new();
+    let mut user = None;
+    while let [option, after @ ..] = rest
+        && option.starts_with('-')
+    {
+        options.push(*option);
+        rest = after;
+        match (*program, *option) {
+            ("ssh", "-l") | ("sudo", "-u" | "-iu" | "-su") => {
+                (user, rest) = (rest.first().copied(), rest.get(1..)?);
+            }
+            ("ssh", "-i" | "-o" | "-p" | "-F") | ("su", "-s") => rest = rest.get(1..)?,
+            ("su", "-c") => return None,
+            _ => {}
+        }
+    }
+    let wants_shell = ["-i", "-s", "-iu", "-su"].iter().any(|it| options.contains(it));
+    match (*program, rest) {
+        ("ssh", [host]) => {
+            Some(Login::Machine(user.map_or(host.to_string(), |it| format!("{it}@{host}"))))
+        }
+        ("su", []) => Some(Login::User("root")),
+        ("su", [user] | [user, "-s", _]) => Some(Login::User(user)),
+        ("sudo", []) if wants_shell => Some(Login::User(user.unwrap_or("root"))),
+        ("sudo", ["bash" | "sh"]) => Some(Login::User(user.unwrap_or("root"))),
+        ("sudo", ["su", ..]) => parse_login(rest),
+        _ => None,
+    }
 }
 
 /// Finds the scene that gives `etcd-lab sh` the same cluster, and removes its script from the commands.

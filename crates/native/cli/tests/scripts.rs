@@ -60,10 +60,64 @@ fn a_failed_copy_is_reported() {
     assert_eq!(sh(&["-c", "exit 7", "--copy-out", "a"]).0, 7);
 }
 
+fn run_on_machines(script: &str) -> (i32, String, String) {
+    run(&mut etcd_lab(&["sh", "--scene", "scratch", "-c", script]))
+}
+
 #[test]
-fn ssh_without_a_command_gets_a_warning() {
-    let script = "ssh controller-1 hostname\nssh controller-0\nhostname";
-    let (status, output, errors) = run(&mut etcd_lab(&["sh", "--scene", "scratch", "-c", script]));
-    assert_eq!((status, output.as_str()), (0, "controller-1\nclient\n"));
-    assert!(errors.contains("warning: line 2") && errors.lines().count() == 1, "{errors}");
+fn a_command_that_needs_a_keyboard_ends_the_script() {
+    for (command, message) in [
+        ("ssh controller-0", "'ssh controller-0' starts an interactive shell"),
+        (
+            "go() { ssh -l root $1; }; for host in controller-0; do go $host; done",
+            "ssh HOST COMMAND",
+        ),
+        ("ssh nowhere 2> /dev/null || true", "'ssh nowhere'"),
+        ("trap '' INT; name=$(timeout 5 ssh controller-0 | cat)", "'ssh controller-0'"),
+        ("ssh -t controller-0 sudo -i", "on controller-0: 'sudo -i'"),
+        ("su - bob", "su USER -c COMMAND"),
+        ("sudo su", "sudo COMMAND"),
+        ("sudo -u nobody bash -l", "bash -c COMMAND"),
+        ("bash -c 'sh -e'", "'sh -e'"),
+        ("read -s word", "hidden input"),
+    ] {
+        let (status, output, errors) =
+            run_on_machines(&format!("echo before\n{command}\necho after"));
+        assert_eq!((status, output.as_str()), (2, "before\n"), "{command}");
+        assert!(errors.contains(message) && errors.lines().count() == 1, "{command}: {errors}");
+    }
+    let (status, output, errors) = run(&mut etcd_lab(&["sh", "-c", "etcdctl user add a\necho pw"]));
+    assert_eq!((status, output.as_str()), (2, ""));
+    assert!(errors.starts_with("etcd-lab sh: etcdctl asks for a password"), "{errors}");
+}
+
+#[test]
+fn a_login_in_a_here_document_takes_over_its_rest() {
+    let script = "ssh controller-0 <<'END'\nuseradd -m bob\nread word\nwört\necho $word\nhostname\n\
+                  ssh controller-1\nuseradd -m ann\nsu - ann\nhostname; whoami\nEND\n\
+                  read word || ssh controller-2 'cat; hostname'; bash < /dev/null; hostname";
+    let output = "wört\ncontroller-0\ncontroller-1\nann\ncontroller-2\nclient\n";
+    assert_eq!(run_on_machines(script), (0, output.into(), String::new()));
+}
+
+#[test]
+fn an_unclosed_here_document_is_refused_before_anything_runs() {
+    let script = "cat <<A\none\nA\ncat > notes <<END\ntwo\n  END\necho finished";
+    let (status, output, errors) = run(&mut etcd_lab(&["sh", "-c", script]));
+    assert_eq!((status, output.as_str()), (2, ""));
+    assert!(errors.contains("line 4: the here-document never ends"), "{errors}");
+
+    let nested = "bash -c 'cat <<A\none'; cat <<B\ntwo\nB";
+    let warning = "bash: warning: here-document at line 1 delimited by end-of-file (wanted `A')\n";
+    assert_eq!(run(&mut etcd_lab(&["sh", "-c", nested])), (0, "one\ntwo\n".into(), warning.into()));
+}
+
+#[test]
+fn lab_run_and_lab_step_last_until_their_moment() {
+    let script = "lab run 20s; date +%T; lab run 10s; date +%T
+                  lab kill leader; lab step role; lab status | grep -m1 -cE 'candidate|running +leader'
+                  for m in m1 m2 m3; do lab kill $m; done 2> /dev/null; lab step commit";
+    let errors = "lab: no such event within 60 s of virtual time\n";
+    let expected = (1, "00:00:20\n00:00:20\n1\n".into(), errors.into());
+    assert_eq!(run(&mut etcd_lab(&["sh", "-c", script])), expected);
 }

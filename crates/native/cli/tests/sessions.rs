@@ -186,6 +186,11 @@ fn an_exported_script_follows_logins_and_other_machines() {
         text: Some(text),
     });
     user.type_lines("client", "grep Description /etc/systemd/system/etcd.service\nexit\nhostname");
+    user.type_lines("client", "useradd -m bob\nsu - bob\nwhoami\nexit\nssh nowhere");
+    user.type_lines("client", "ssh -l root controller-0\nsudo -i\nhostname\nexit\nexit");
+    user.type_lines("client", "read -s secret\n^C\nlab run 9000s; echo $((SECONDS < 8000))");
     let output = user.run_export("machines", &scenes);
-    assert_eq!(output, "controller-1 /etc 7\ncontroller-2\nDescription=edited\nclient\n");
+    let logins =
+        "controller-1 /etc 7\ncontroller-2\nDescription=edited\nclient\nbob\ncontroller-0\n";
+    assert_eq!(output, format!("{logins}1\n"));
 }

@@ -140,6 +140,14 @@ fn ctrl_c_stops_the_command_and_exit_sets_the_status() {
 }
 
 #[test]
+fn the_program_ends_exactly_when_the_shell_exits() {
+    let dir = TempDir::new("conditional-exit");
+    let mut terminal = Terminal::shell(&dir, &[]);
+    terminal.run("(exit 3); true || exit 4; lab run 50s; date +%T\r", "00:00:50\r\n");
+    assert_eq!(terminal.press("false || exit 5\r").exit_status(), Some(5));
+}
+
+#[test]
 fn exit_after_ssh_returns_to_the_first_machine() {
     let dir = TempDir::new("ssh");
     let mut terminal = Terminal::shell(&dir, &["--scene", "scratch"]);

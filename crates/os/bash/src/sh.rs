@@ -10,6 +10,8 @@ use crate::shell::Shell;
 
 const USAGE: &str = "Usage:\tbash [GNU long option] [option] ...\n\tbash [GNU long option] [option] script-file ...\n";
 
+const WITH_COMMAND: &str = "bash -c COMMAND";
+
 /// The levels of [`limits::NESTING`] that starting a shell counts as, for its larger stack frames.
 const SCRIPT_DEPTH: u32 = 3;
 
@@ -17,6 +19,10 @@ const SCRIPT_DEPTH: u32 = 3;
 pub(crate) async fn sh(process: Process) -> ToolResult {
     let words: Vec<String> = process.arguments().iter().map(|word| encode_lossless(word)).collect();
     let mut words = words.as_slice();
+    // These options are not in this lab, but a script must not go on after that error either.
+    if words.iter().all(|word| ["-i", "-l", "-il", "-li", "--login"].contains(&word.as_str())) {
+        process.refuse_shell_in_script(WITH_COMMAND).await;
+    }
     let mut is_text = false;
     let mut reads_stdin = false;
     let mut shell = Shell::for_process(&process);
@@ -102,6 +108,7 @@ pub(crate) async fn sh(process: Process) -> ToolResult {
         }
         rest => {
             let rest = if rest.first().is_some_and(|word| word == "-") { &rest[1..] } else { rest };
+            process.refuse_shell_in_script(WITH_COMMAND).await;
             let bytes = process.stdin().read_to_end().await;
             let name = process.name().into_owned();
             shell.invocation_flags = "s";
@@ -178,6 +185,10 @@ async fn run(mut shell: Shell, process: &Process, name: &str, args: &[String], t
     if shell.depth >= DEPTH_MAX {
         return report_too_deep(process).await;
     }
-    let run = shell.run_script(text, &process.io).await;
+    let run = if shell.invocation_flags == "s" {
+        shell.run_stdin_script(text, &process.io).await
+    } else {
+        shell.run_script(text, &process.io).await
+    };
     shell.run_exit_trap(run, &process.io).await
 }

@@ -24,6 +24,9 @@ pub enum Fd {
     },
     /// The terminal's lines.
     Keyboard(Rc<dyn Kernel>),
+    /// The standard input of a script, which is empty. A program that needs a person at the keyboard
+    /// ends the whole script through this function, with a message ([`Io::refuse_in_script`]).
+    Script(Rc<dyn Fn(String)>),
     Reader(PipeReader),
     /// A pipe that counts as a terminal: the input of a remote interactive session.
     TerminalPipe(PipeReader),
@@ -92,7 +95,9 @@ impl Fd {
     /// At most `max_bytes`; empty at end of file.
     pub async fn read(&self, max_bytes: usize) -> Vec<u8> {
         match self {
-            Fd::Null | Fd::Console { .. } | Fd::Writer(_) | Fd::Socket(_) => Vec::new(),
+            Fd::Null | Fd::Script(_) | Fd::Console { .. } | Fd::Writer(_) | Fd::Socket(_) => {
+                Vec::new()
+            }
             Fd::Zero | Fd::Full => vec![0; max_bytes],
             Fd::Random(kernel) => {
                 let words =
@@ -113,7 +118,7 @@ impl Fd {
 
     pub async fn write(&self, bytes: &[u8]) -> Result<(), WriteError> {
         match self {
-            Fd::Null | Fd::Zero | Fd::Random(_) => Ok(()),
+            Fd::Null | Fd::Script(_) | Fd::Zero | Fd::Random(_) => Ok(()),
             Fd::Full => Err(WriteError::NoSpace),
             Fd::Reader(_) | Fd::TerminalPipe(_) => Err(WriteError::BadDescriptor),
             Fd::Console { kernel, stderr } => print(&**kernel, *stderr, bytes).await,
@@ -141,6 +146,11 @@ async fn print(kernel: &dyn Kernel, stderr: bool, bytes: &[u8]) -> Result<(), Wr
 }
 
 impl OpenFile {
+    /// The position of the next read or write, which clones of the descriptor share.
+    pub fn offset(&self) -> &Cell<usize> {
+        &self.offset
+    }
+
     fn write(&self, bytes: &[u8]) -> Result<(), WriteError> {
         self.kernel.check_space(bytes.len()).map_err(|_| WriteError::NoSpace)?;
         self.kernel.mark_written(&self.file);
@@ -264,6 +274,17 @@ impl Io {
         let mut io = self.clone();
         io.set(fd, to);
         io
+    }
+
+    /// Ends the script with this message, and never returns, if standard input is a script's.
+    ///
+    /// A login shell or a password prompt would read end of file there. The script would then go
+    /// on, and run the lines that were meant for that program in its own shell.
+    pub async fn refuse_in_script(&self, message: impl Into<String>) {
+        if let Some(Fd::Script(refuse)) = self.get(0) {
+            refuse(message.into());
+            std::future::pending().await
+        }
     }
 
     /// Writes to a descriptor; a closed one is an error.

@@ -133,6 +133,17 @@ impl Process {
         Ok(status)
     }
 
+    /// Refuses an interactive shell in a script ([`Io::refuse_in_script`]). `instead` is a form of
+    /// the command that runs another one.
+    pub async fn refuse_shell_in_script(&self, instead: &str) {
+        let command = to_strings(&self.args).join(" ");
+        let message = format!(
+            "'{command}' starts an interactive shell, which a script cannot use; write '{instead}', \
+             or give it the commands in a here-document"
+        );
+        self.io.refuse_in_script(message).await;
+    }
+
     /// Reports a rejected option as most of coreutils do, and returns `status`.
     pub async fn report_option_error(&self, status: i32, refused: &OptionError) -> ToolResult {
         self.eprint(coreutils_option_error(&self.name(), refused)).await?;

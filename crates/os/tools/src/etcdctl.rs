@@ -312,6 +312,13 @@ impl System for Adapter {
         })
     }
 
+    fn before_password_prompt(&self) -> LocalFuture<'_, ()> {
+        Box::pin(self.process.io.refuse_in_script(
+            "etcdctl asks for a password, which a script cannot type; write NAME:PASSWORD, or give \
+             it the answers in a here-document",
+        ))
+    }
+
     fn print(&self, stderr: bool, text: &[u8]) {
         if let Some(command) = self.command.borrow().as_ref().filter(|_| !stderr) {
             command.borrow_mut().add_output(text);

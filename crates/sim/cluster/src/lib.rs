@@ -43,6 +43,7 @@ mod situation;
 mod slot;
 mod sockets;
 mod tamper;
+mod time_commands;
 mod timeline;
 mod trace;
 mod view;

@@ -42,6 +42,11 @@ impl Recorder {
         }
     }
 
+    /// The whole millisecond at which the latest step of this kind ended.
+    pub(crate) fn last_step_us(&self, step_kind: StepTarget) -> Micros {
+        self.steps[step_kind as usize][0]
+    }
+
     /// Records the arrival of a turn's inputs at a member.
     pub(crate) fn record_inputs(&mut self, time_us: Micros, inputs: &[Input]) {
         let is_message = |input: &Input| {

@@ -168,6 +168,7 @@ pub struct World {
     notices: Vec<WorldEvent>,
     /// `lab wait` and `lab settle` commands that are not satisfied yet.
     pub(crate) waits: Vec<HealthWait>,
+    pub(crate) time_commands: crate::time_commands::TimeCommands,
     events: u64,
     pub(crate) disk_tally: DiskTally,
     pub(crate) shared_appends: SharedAppends,
@@ -219,6 +220,7 @@ impl World {
             checkers: Checkers::with_all_properties(),
             notices: Vec::new(),
             waits: Vec::new(),
+            time_commands: Default::default(),
             events: 0,
             disk_tally: DiskTally::default(),
             shared_appends: SharedAppends::default(),

@@ -36,6 +36,12 @@ pub(super) async fn exec(context: &Context) -> Outcome {
     if context.trailing_args.is_empty() {
         return Err("you must specify at least one command for the container".into());
     }
+    if let [program] = &context.trailing_args[..]
+        && context.flags.bool("stdin")
+        && matches!(program.rsplit('/').next(), Some("sh" | "bash"))
+    {
+        context.process.refuse_shell_in_script("kubectl exec POD -- COMMAND").await;
+    }
     stream_container(context, "exec").await
 }
 

@@ -15,7 +15,7 @@ use lab::{InProcess, LabEvent, Micros, SessionInput, SessionOptions};
 use super::copy::Copies;
 use super::keyboard::{Input, Keyboard, RawMode};
 use super::prompt::LineEditor;
-use super::{CommandSpinner, Downloads, editor, print_output, syntax};
+use super::{CommandSpinner, Downloads, editor, print_output};
 use crate::output::{self, errln, out, outln};
 use crate::session::{CONSOLE, SECOND_US, Session};
 
@@ -41,7 +41,7 @@ pub(super) fn run(
     print_banner(&session.borrow().cluster)?;
     loop {
         shell.run_command(&mut session.borrow_mut().cluster, downloads)?;
-        if shell.exiting && shell.running.is_empty() {
+        if shell.exiting {
             output::finish_line()?;
             return Ok(shell.status);
         }
@@ -158,7 +158,7 @@ struct Shell {
     prompt_time: Duration,
     /// The exit status of the last command.
     status: i32,
-    /// The program ends when the running command has finished.
+    /// The shell has exited, so the program ends.
     exiting: bool,
     /// The profile that `lab profile` has asked for.
     next_profile: Option<String>,
@@ -208,6 +208,7 @@ impl Shell {
 
     /// Passes input to the lab's console.
     fn send_input(&mut self, cluster: &mut InProcess, input: Input) -> Result<()> {
+        cluster.lab_mut().block_time_commands(true);
         let prompt_us = std::mem::take(&mut self.prompt_time).as_micros() as Micros;
         if prompt_us > 0 {
             cluster.run_until(cluster.lab().now() + prompt_us);
@@ -215,8 +216,6 @@ impl Shell {
 
         let lab = cluster.lab_mut();
         let idle = self.running.is_empty();
-        // After `ssh` or `su`, `exit` only returns to the previous shell.
-        let in_first_shell = lab.prompt(CONSOLE).1.console == 0;
         let input = match input {
             Input::EndOfFile if idle => Input::Line("exit".into()),
             input => input,
@@ -224,15 +223,9 @@ impl Shell {
         self.last_input_us = lab.now();
         self.incomplete = false;
         match input {
-            Input::Line(line) => {
-                if idle {
-                    self.exiting = in_first_shell && syntax::has_exit(&line);
-                }
-                self.running.insert(lab.try_exec(CONSOLE, &line)?);
-            }
+            Input::Line(line) => _ = self.running.insert(lab.try_exec(CONSOLE, &line)?),
             Input::Interrupt if idle => {}
             Input::Interrupt => {
-                self.exiting = false;
                 lab.try_apply(SessionInput::Interrupt { host: CONSOLE.into() })?;
             }
             Input::EndOfFile => {
@@ -304,11 +297,11 @@ impl Shell {
     ) -> Result<()> {
         match event {
             LabEvent::Output { stderr, bytes, .. } => print_output(stderr, &bytes)?,
-            LabEvent::Done { exec, code, .. } => {
+            LabEvent::Done { exec, code, report, .. } => {
                 self.running.remove(&exec);
                 self.incomplete &= !self.running.is_empty();
-                // In `ssh host; exit`, the line is done for now when the remote prompt appears.
-                self.exiting &= cluster.lab().prompt(CONSOLE).1.console == 0;
+                // Only the first shell reports its exit. After `ssh` or `su`, `exit` returns to it.
+                self.exiting |= report.is_some_and(|it| it.has_exited);
                 self.status = code;
             }
             LabEvent::Download { name, content, .. } => downloads.save(&name, &content),

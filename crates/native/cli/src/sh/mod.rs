@@ -1,7 +1,8 @@
 //! `etcd-lab sh`: the lab's shell, for a script or at a terminal.
 //!
 //! Virtual time advances only while a command runs, and as fast as this machine can simulate it. A
-//! script is read in full before it runs, and its programs have an empty standard input.
+//! script is read in full before it runs, and its programs have an empty standard input. One that
+//! needs a keyboard, such as a login shell, ends the script.
 
 mod copy;
 mod download;
@@ -9,15 +10,15 @@ mod editor;
 mod interactive;
 mod keyboard;
 mod prompt;
-mod syntax;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use anyhow::{Error, Result, anyhow};
+use anyhow::{Error, Result, anyhow, bail};
 use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint, value_parser};
+use host::lang::{Continuation, ParsedInput, parse_partial};
 use lab::{InProcess, LabEvent, Micros};
 use posix::limits;
 
@@ -96,18 +97,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
         // Treat the script as the terminal treats pasted text. Script files inside the lab keep
         // their carriage returns, and fail as they do in bash.
         let script = frame::text::normalise(&script);
-        for (line, host) in syntax::interactive_logins(&script) {
-            errln!(
-                "etcd-lab sh: warning: line {line}: in a script, the lines after 'ssh {host}' do \
-                 not run on {host}; use 'ssh {host} COMMAND' or a here-document"
-            );
-        }
-        let cluster = &mut session.borrow_mut().cluster;
-        match exec(cluster, &script, &mut downloads)? {
-            // `exit` runs the script's EXIT trap and returns the status of its last command.
-            Some(_) => exec(cluster, "exit", &mut downloads)?.unwrap_or(STATUS_TIMEOUT),
-            None => STATUS_TIMEOUT,
-        }
+        run_script(&mut session.borrow_mut(), &script, &mut downloads)?
     };
     // If the script failed, its status says more than the missing file does.
     let copy_failed = !copies.copy_out(&session.borrow()) || downloads.has_failed;
@@ -143,9 +133,47 @@ fn read_script(file: Option<&Path>) -> Result<String> {
     })
 }
 
-/// Runs a script, prints its output as it appears, and returns its exit status. A script that
-/// reaches the time limit is interrupted and has no status.
-fn exec(cluster: &mut InProcess, script: &str, downloads: &mut Downloads) -> Result<Option<i32>> {
+/// Runs a script and returns its exit status.
+fn run_script(session: &mut Session, script: &str, downloads: &mut Downloads) -> Result<i32> {
+    // bash would only warn, and take the rest of the script for the document's text.
+    if let ParsedInput::Unfinished(Continuation::HeredocEnd { text, from, .. }) =
+        parse_partial(&format!("{script}\n"))
+    {
+        bail!(
+            "line {from}: the here-document never ends; it needs a line with only '{text}', \
+             without spaces around it"
+        );
+    }
+
+    let refusal = Rc::new(Cell::new(None));
+    let reported = refusal.clone();
+    session.host.borrow_mut().begin_script(move |message| reported.set(Some(message)));
+    session.cluster.lab_mut().block_time_commands(true);
+    let mut run = |text| exec(&mut session.cluster, text, &refusal, downloads);
+    let end = match run(script)? {
+        // `exit` runs the script's EXIT trap and returns the status of its last command.
+        ScriptEnd::Finished(_) => run("exit")?,
+        stopped => stopped,
+    };
+    let (ScriptEnd::Finished(status) | ScriptEnd::Stopped(status)) = end;
+    Ok(status)
+}
+
+/// How a script ended, and its exit status.
+enum ScriptEnd {
+    Finished(i32),
+    /// It was refused or has reached the time limit, and nothing more may run.
+    Stopped(i32),
+}
+
+/// Runs a script and prints its output as it appears. `refusal` gets the message of a program that
+/// needs a keyboard.
+fn exec(
+    cluster: &mut InProcess,
+    script: &str,
+    refusal: &Cell<Option<String>>,
+    downloads: &mut Downloads,
+) -> Result<ScriptEnd> {
     let exec = cluster.lab_mut().try_exec(CONSOLE, script)?;
     let mut spinner = CommandSpinner::new(cluster.lab().now());
     let deadline = cluster.lab().now() + SCRIPT_TIMEOUT_US;
@@ -154,15 +182,20 @@ fn exec(cluster: &mut InProcess, script: &str, downloads: &mut Downloads) -> Res
             match event {
                 LabEvent::Output { stderr, bytes, .. } => print_output(stderr, &bytes)?,
                 LabEvent::Download { name, content, .. } => downloads.save(&name, &content),
-                LabEvent::Done { exec: ended, code, .. } if ended == exec => return Ok(Some(code)),
+                LabEvent::Done { exec: ended, code, .. } if ended == exec => {
+                    return Ok(ScriptEnd::Finished(code));
+                }
                 _ => {}
             }
+        }
+        if let Some(message) = refusal.take() {
+            errln!("etcd-lab sh: {message}");
+            return Ok(ScriptEnd::Stopped(crate::STATUS_ERROR.into()));
         }
         spinner.update(cluster.lab().now());
         if !cluster.run_window(deadline) {
             errln!("etcd-lab: {}", limits::SCRIPT_HOURS.exceeded_error());
-            cluster.lab_mut().try_apply(lab::SessionInput::Interrupt { host: CONSOLE.into() })?;
-            return Ok(None);
+            return Ok(ScriptEnd::Stopped(STATUS_TIMEOUT));
         }
     }
 }

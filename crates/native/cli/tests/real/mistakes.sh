@@ -91,7 +91,7 @@ e endpoint
 e endpoint nonsense
 e make-mirror
 e user add
-e user add x
+e user add x < /dev/null
 e user delete x
 e user get x
 e user grant-role x y

@@ -2,7 +2,10 @@
 //!
 //! Left out: printing function bodies in `type` and `declare -f`.
 
-use posix::{Io, decode_lossless, encode_lossless, limits, path};
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use posix::{Fd, FileData, Io, decode_lossless, encode_lossless, limits, path};
 
 use super::{Invocation, print_text, print_usage_by_name};
 use crate::builtins;
@@ -12,6 +15,50 @@ use crate::lang::{Parser, SyntaxError};
 use crate::shell::{Flow, RunResult, Shell};
 
 type LineHook<'h> = &'h dyn Fn(&Shell, &str);
+
+/// Where a text of commands comes from.
+#[derive(Clone, Copy)]
+enum Source<'h> {
+    /// It is a part of the current command.
+    Text,
+    Script,
+    /// A script whose command lines are passed to a function first.
+    Observed(LineHook<'h>),
+    /// A script that is also the standard input of its commands.
+    Stdin,
+}
+
+/// The part of a script on standard input that neither the shell nor a command has read.
+struct UnreadScript<'t> {
+    stdin: Fd,
+    text: &'t str,
+    chars: usize,
+    offset: usize,
+}
+
+impl UnreadScript<'_> {
+    /// Moves standard input to where the parser is.
+    fn follow_parser(&mut self, parser: &Parser) {
+        let parsed = self.chars.saturating_sub(parser.chars_left());
+        let end = self.text.char_indices().nth(parsed).map_or(self.text.len(), |(at, _)| at);
+        self.offset += decode_lossless(&self.text[..end]).len();
+        (self.text, self.chars) = (&self.text[end..], self.chars - parsed);
+        if let Fd::File(file) = &self.stdin {
+            file.offset().set(self.offset);
+        }
+    }
+
+    /// Moves the parser past what the commands have read.
+    fn skip_consumed(&self, parser: &mut Parser) {
+        if let Fd::File(file) = &self.stdin
+            && let consumed @ 1.. = file.offset().get().saturating_sub(self.offset)
+        {
+            let bytes = decode_lossless(self.text);
+            let rest = encode_lossless(bytes.get(consumed..).unwrap_or_default());
+            parser.skip_to_last(rest.chars().count());
+        }
+    }
+}
 
 /// The reserved words, as `type` reports them.
 const KEYWORDS: [&str; 22] = [
@@ -29,12 +76,22 @@ pub(super) async fn eval(shell: &mut Shell, call: Invocation, io: &Io) -> RunRes
 impl Shell {
     /// Runs a text line by line as part of the current command. An error aborts that command too.
     pub async fn run_text(&mut self, text: &str, io: &Io) -> RunResult {
-        self.run_lines(text, io, false, None).await
+        self.run_lines(text, io, Source::Text).await
     }
 
     /// Runs a standalone script, in which an error aborts only the current line.
     pub async fn run_script(&mut self, text: &str, io: &Io) -> RunResult {
-        self.run_lines(text, io, true, None).await
+        self.run_lines(text, io, Source::Script).await
+    }
+
+    /// Runs a script that came from standard input. As in bash, a command that reads its standard
+    /// input gets the lines after it, so `su` or `ssh` in a here-document takes over the rest.
+    pub(crate) async fn run_stdin_script(&mut self, text: &str, io: &Io) -> RunResult {
+        let file = FileData { bytes: decode_lossless(text), ..FileData::default() };
+        let stdin = Fd::file(&self.kernel, Rc::new(RefCell::new(file)), false);
+        let mut io = io.with_new_layer();
+        io.set(0, stdin);
+        self.run_lines(text, &io, Source::Stdin).await
     }
 
     /// Like [`Shell::run_script`], and passes the text of each command line to `on_line` first.
@@ -44,17 +101,14 @@ impl Shell {
         io: &Io,
         on_line: LineHook<'_>,
     ) -> RunResult {
-        self.run_lines(text, io, true, Some(on_line)).await
+        self.run_lines(text, io, Source::Observed(on_line)).await
     }
 
-    async fn run_lines(
-        &mut self,
-        text: &str,
-        io: &Io,
-        is_whole: bool,
-        on_line: Option<LineHook<'_>>,
-    ) -> RunResult {
+    async fn run_lines(&mut self, text: &str, io: &Io, source: Source<'_>) -> RunResult {
         let mut parser = Parser::for_script(text);
+        let stdin = io.get(0).filter(|_| matches!(source, Source::Stdin));
+        let mut unread =
+            stdin.map(|stdin| UnreadScript { stdin, text, chars: parser.chars_left(), offset: 0 });
         let mut status = 0;
         let exec = self.exec;
         loop {
@@ -64,20 +118,25 @@ impl Shell {
             if self.options.has(VERBOSE) {
                 let _ = io.write(2, &decode_lossless(&parser.text_from(start))).await;
             }
+            if let Some(warning) = parser.take_warning() {
+                self.print_error(io, warning).await;
+            }
             let list = match read {
                 Ok(Some(list)) => list,
                 Ok(None) => return Ok(status),
                 Err(error) => return Ok(self.report_syntax_error(&error, io).await),
             };
-            if let Some(on_line) = on_line {
+            if let Source::Observed(on_line) = source {
                 on_line(self, &parser.text_from(start));
             }
+            unread.iter_mut().for_each(|it| it.follow_parser(&parser));
             self.exec = exec && parser.is_at_end();
             status = match self.run_list(&list, io).await {
-                Err(Flow::Abort(status)) if is_whole => status,
+                Err(Flow::Abort(status)) if !matches!(source, Source::Text) => status,
                 run => run?,
             };
             self.status = status;
+            unread.iter().for_each(|it| it.skip_consumed(&mut parser));
         }
     }
 

@@ -101,6 +101,13 @@ pub(super) async fn read(shell: &mut Shell, call: Invocation, io: &Io) -> RunRes
             }
         },
     };
+    // With a count or a timeout, it only waits for a key.
+    let is_secret = call.has_flag('s') && settings.count.is_none() && settings.timeout_us.is_none();
+    if is_secret && call.option_value('u').is_none() {
+        let message = "'read -s' asks for hidden input, which a script cannot type; set the \
+                       variable, or redirect the input";
+        io.refuse_in_script(message).await;
+    }
     if let Some(prompt) = call.option_value('p').filter(|_| stdin.is_terminal()) {
         let _ = io.write(2, &decode_lossless(&prompt)).await;
     }

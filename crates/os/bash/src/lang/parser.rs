@@ -46,6 +46,14 @@ pub enum Continuation {
 }
 
 impl Continuation {
+    /// bash's warning if the input ends instead. Only a here-document may end like that.
+    pub fn end_of_file_warning(&self) -> Option<String> {
+        let Continuation::HeredocEnd { text, from, .. } = self else { return None };
+        Some(format!(
+            "warning: here-document at line {from} delimited by end-of-file (wanted `{text}')"
+        ))
+    }
+
     /// Whether the text may be complete with this line, so that it is worth parsing again.
     pub fn may_end_with(&self, line: &str) -> bool {
         match self {
@@ -199,8 +207,23 @@ impl Parser {
         self.at
     }
 
+    /// The number of characters that have not been parsed.
+    pub(crate) fn chars_left(&self) -> usize {
+        self.text.len() - self.at
+    }
+
+    /// Skips all but the last `count` characters.
+    pub(crate) fn skip_to_last(&mut self, count: usize) {
+        self.at = self.at.max(self.text.len().saturating_sub(count));
+    }
+
+    /// bash's warning, if the text has ended within a here-document.
+    pub(crate) fn take_warning(&mut self) -> Option<String> {
+        self.continuation.take()?.end_of_file_warning()
+    }
+
     /// Number of the line here, from 1.
-    fn line_number(&mut self) -> u32 {
+    pub(super) fn line_number(&mut self) -> u32 {
         let (from, mut line) = self.line_cache;
         if from > self.at {
             return line;

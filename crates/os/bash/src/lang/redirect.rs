@@ -77,11 +77,10 @@ impl Parser {
                 _ => {}
             }
         }
-        let from = self.text[..self.at].iter().filter(|c| **c == '\n').count() + 1;
+        let from = self.line_number();
         let text = match self.take_heredoc_body(&end, strip_tabs) {
             (text, true) => text,
             (text, false) => {
-                let from = from as u32;
                 // With several here-documents, the next lines belong to the first.
                 self.continuation.get_or_insert(Continuation::HeredocEnd {
                     text: end,

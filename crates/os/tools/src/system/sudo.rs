@@ -118,6 +118,20 @@ async fn run_command(process: &Process, mut next: Process, words: Vec<ByteString
 
 pub(super) async fn sudo(process: Process) -> ToolResult {
     let options = process.parse_options(&SUDO).await?;
+    let mut words = options.operands.clone();
+    let assignments = words.iter().take_while(|word| word.contains(&b'=')).count();
+    let assignments = Vec::from_iter(words.drain(..assignments));
+    let wants_shell = options.has('i') || options.has('s');
+    let is_login = match &words[..] {
+        [] => wants_shell,
+        // `sudo bash`, `sudo sh` and `sudo su` all start a login shell.
+        [word] => !wants_shell && ["bash", "sh", "su"].contains(&&*word.text()),
+        _ => false,
+    };
+    if is_login {
+        process.refuse_shell_in_script("sudo COMMAND").await;
+    }
+
     let name = options.value('u').unwrap_or_else(|| "root".into());
     let name = name.strip_prefix('#').unwrap_or(&name);
     let Some(to) = find_account(process.files(), name) else {
@@ -134,17 +148,15 @@ pub(super) async fn sudo(process: Process) -> ToolResult {
         return Ok(1);
     }
     let mut next = become_account(&process, &to, options.has('E'));
-    let mut words = options.operands.clone();
-    while let Some(at) = words.first().and_then(|word| word.iter().position(|byte| *byte == b'=')) {
-        let word = words.remove(0);
+    for word in assignments {
+        let at = word.iter().position(|byte| *byte == b'=').unwrap_or_default();
         next.env.insert(String::from_utf8_lossy(&word[..at]).into(), word[at + 1..].into());
     }
-    let wants_shell = options.has('i') || options.has('s');
     if options.has('i') {
         enter_home(&mut next, &to, "unable to change directory to").await?;
     }
     match words.is_empty() {
-        true if wants_shell => ssh::login_locally(&process, &to.name).await,
+        _ if is_login => ssh::login_locally(&process, &to.name).await,
         true => {
             process.eprint(USAGE).await?;
             Ok(1)
@@ -153,10 +165,6 @@ pub(super) async fn sudo(process: Process) -> ToolResult {
             let text = posix::join_words(&words);
             run_command(&process, next, vec!["bash".into(), "-c".into(), text.as_str().into()])
                 .await
-        }
-        // `sudo bash`, `sudo sh` and `sudo su` all start a login shell.
-        false if words.len() == 1 && ["bash", "sh", "su"].contains(&&*words[0].text()) => {
-            ssh::login_locally(&process, &to.name).await
         }
         false => run_command(&process, next, words).await,
     }
@@ -169,13 +177,17 @@ pub(super) async fn su(process: Process) -> ToolResult {
     let is_login = options.has('l') || words.iter().any(|word| word == "-");
     words.retain(|word| word != "-");
     let name = options.value('u').or(words.first().cloned()).unwrap_or_else(|| "root".into());
+    let is_runuser_command = options.has('u') && !options.operands.is_empty();
+    if !is_runuser_command && !options.has('c') {
+        process.refuse_shell_in_script("su USER -c COMMAND").await;
+    }
     let Some(to) = find_account(process.files(), &name) else {
         return process.fail(1, format!("user {name} does not exist or the user entry does not contain all the required fields")).await;
     };
     if !process.user.is_root() {
         return process.fail(1, "Authentication failure").await;
     }
-    if options.has('u') && !options.operands.is_empty() {
+    if is_runuser_command {
         return run_command(
             &process,
             become_account(&process, &to, true),

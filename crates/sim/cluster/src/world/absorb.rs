@@ -76,6 +76,7 @@ impl World {
             }
             self.overview.record_step(StepTarget::Event, time);
             self.record_changes(time);
+            self.answer_steps(time);
         }
 
         self.now = window.end - 1;

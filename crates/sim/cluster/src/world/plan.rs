@@ -64,6 +64,9 @@ impl World {
         if let Some(origin) = origin.filter(|_| self.external_clients.is_some()) {
             return self.pass_to_owner(start, OwnerCommand::Action(action), origin);
         }
+        if origin.is_some_and(|client| self.begin_time_command(start, &action, client)) {
+            return;
+        }
         match &action {
             Action::Wait { .. } | Action::Settle => self.register_wait(start, action, origin),
             // Reply to the console first, because the action may pause time.

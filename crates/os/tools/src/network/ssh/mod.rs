@@ -174,6 +174,9 @@ pub(crate) async fn ssh(process: Process) -> ToolResult {
     let options = process
         .parse_options_from(&[&all[..all.len() - rest.len() - 1], rest].concat(), &SSH)
         .await?;
+    if options.operands.is_empty() {
+        process.refuse_shell_in_script("ssh HOST COMMAND").await;
+    }
     let place = match Destination::resolve(&process, &host.text(), &options, 'p') {
         Ok(place) => place,
         Err(text) => return report_connection_error(&process, &text).await,
@@ -186,7 +189,8 @@ pub(crate) async fn ssh(process: Process) -> ToolResult {
         !options.has('n') && command.is_some() && matches!(stdin, Fd::Reader(_) | Fd::File(_))
     });
     let is_shell = command.is_none();
-    let login = Login { user: place.user.clone(), command };
+    let is_from_script = !options.has('n') && matches!(process.io.get(0), Some(Fd::Script(_)));
+    let login = Login { user: place.user.clone(), command, is_from_script };
     match run_session(&process, &place, &login, stdin, words.len()).await? {
         Ok(status) if is_shell && !options.has('q') => {
             process.eprint(format!("Connection to {} closed.\n", place.host)).await?;
@@ -213,7 +217,8 @@ pub(crate) async fn login_locally(process: &Process, user: &str) -> ToolResult {
         port: PORT,
         connect_timeout_us: None,
     };
-    let login = Login { user: user.into(), command: default_command(process) };
+    let login =
+        Login { user: user.into(), command: default_command(process), is_from_script: false };
     let stdin = process.io.get(0).filter(|_| login.command.is_some());
     match run_session(process, &place, &login, stdin, 0).await? {
         Ok(status) => Ok(status),
@@ -279,6 +284,9 @@ async fn run_session(
                     if let Err(error) = crate::download::send(process, name, content.into()) {
                         return Ok(Err(format!("lab: download: {error}")));
                     }
+                }
+                Ok(ServerMessage::RefuseScript(text)) => {
+                    process.io.refuse_in_script(format!("on {}: {text}", place.host)).await
                 }
                 Err(_) => {}
             }

@@ -16,6 +16,8 @@ pub struct Login {
     pub user: String,
     /// Encoded with [`posix::encode_lossless`]. `None` requests an interactive shell.
     pub command: Option<String>,
+    /// The command's standard input is a script's ([`posix::Fd::Script`]).
+    pub is_from_script: bool,
 }
 
 /// A server message on the login stream. The stream ends with the exit status as one byte and
@@ -28,6 +30,8 @@ pub enum ServerMessage {
     Err(Vec<u8>),
     /// The name and content of a file from `lab download`.
     Download(String, Vec<u8>),
+    /// The command needs a keyboard, so the script must end with this message.
+    RefuseScript(String),
 }
 
 /// A copied file, or a directory if it has no bytes.

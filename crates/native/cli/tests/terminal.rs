@@ -20,6 +20,8 @@ struct Terminal {
     output: Receiver<Vec<u8>>,
     /// Output that no call of `expect` has consumed.
     unread: String,
+    /// The output that those calls have consumed.
+    screen: String,
 }
 
 impl Terminal {
@@ -41,7 +43,7 @@ impl Terminal {
                 let _ = sender.send(buffer[..count].to_vec());
             }
         });
-        Terminal { child, keys, output, unread: String::new() }
+        Terminal { child, keys, output, unread: String::new(), screen: String::new() }
     }
 
     fn shell(dir: &TempDir, args: &[&str]) -> Terminal {
@@ -59,7 +61,7 @@ impl Terminal {
         let deadline = Instant::now() + TIMEOUT;
         loop {
             if let Some(at) = self.unread.find(text) {
-                self.unread.drain(..at + text.len());
+                self.screen.extend(self.unread.drain(..at + text.len()));
                 return self;
             }
             match self.output.recv_timeout(deadline.saturating_duration_since(Instant::now())) {
@@ -145,6 +147,20 @@ fn the_program_ends_exactly_when_the_shell_exits() {
     let mut terminal = Terminal::shell(&dir, &[]);
     terminal.run("(exit 3); true || exit 4; lab run 50s; date +%T\r", "00:00:50\r\n");
     assert_eq!(terminal.press("false || exit 5\r").exit_status(), Some(5));
+}
+
+#[test]
+fn hidden_input_is_neither_shown_nor_saved() {
+    let dir = TempDir::new("hidden");
+    let mut terminal = Terminal::shell(&dir, &[]);
+    terminal.press("etcdctl user add bob\r").expect("Password of bob: ");
+    terminal.press("tulip\r").expect("confirmation: ");
+    terminal.run("tulip\r", "User bob created");
+    terminal.press("read -sp \"$((6 * 7)):\" word; read plain; echo ${#word}\r").expect("42:");
+    terminal.run("tulips\x7f\rshown\r", "shown\r\n5\r\n");
+    let history = String::from_utf8(dir.read("history")).unwrap();
+    assert!(history.contains("user add bob") && !history.contains("tul"), "{history}");
+    assert!(!terminal.screen.contains("tul"), "{}", terminal.screen);
 }
 
 #[test]

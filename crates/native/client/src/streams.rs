@@ -60,6 +60,11 @@ impl Input {
     }
 
     pub(crate) async fn read_line(&self) -> Option<Vec<u8>> {
+        #[cfg(not(unix))]
+        if self.echo.is_off() {
+            let line = tokio::task::spawn_blocking(rpassword::read_password).await;
+            return line.ok()?.ok().map(String::into_bytes);
+        }
         let (reader, read) = &mut *self.reader.lock().await;
         let _ = reader.read_until(b'\n', read).await;
         Some(std::mem::take(read)).filter(|line| !line.is_empty())
@@ -97,17 +102,24 @@ mod echo {
 
 #[cfg(not(unix))]
 mod echo {
-    /// The console's echo stays on.
+    use std::cell::Cell;
+
+    /// Whether the echo is off. The console echoes only during a read, so that read turns it off.
     #[derive(Default)]
-    pub(crate) struct Echo;
+    pub(crate) struct Echo(Cell<bool>);
 
     impl Echo {
         pub(crate) fn turn_off(&self) {
-            super::print(true, b"Warning: the password will be visible as you type it.\n");
+            self.0.set(true);
         }
 
+        pub(crate) fn is_off(&self) -> bool {
+            self.0.get()
+        }
+
+        /// Returns whether the echo was off.
         pub(crate) fn restore(&self) -> bool {
-            false
+            self.0.take()
         }
     }
 }

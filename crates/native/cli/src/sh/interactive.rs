@@ -258,7 +258,8 @@ impl Shell {
             let now = cluster.lab().now();
             let fast_until = self.last_input_us + FAST_US;
             let reading = cluster.lab().prompt(CONSOLE).1.is_reading;
-            if reading && let Some(input) = self.keyboard.next_for_program()? {
+            let is_hidden = cluster.lab().is_input_hidden(CONSOLE);
+            if reading && let Some(input) = self.keyboard.next_for_program(is_hidden)? {
                 self.send_input(cluster, input)?;
                 // Deliver the input, so that the next iteration sees whether the program wants more.
                 cluster.run_until(now + 1_000);

@@ -34,8 +34,10 @@ pub(crate) enum Input {
 #[derive(Default)]
 pub(super) struct Keyboard {
     pending: VecDeque<u8>,
-    /// The line being typed for a program. It has been echoed.
+    /// The line being typed for a program.
     line: Vec<u8>,
+    /// That line is a password. Otherwise it has been echoed.
+    is_hidden: bool,
 }
 
 impl Keyboard {
@@ -55,17 +57,30 @@ impl Keyboard {
         self.pending = lines.bytes().chain([b'\n']).chain(self.pending.drain(..)).collect();
     }
 
-    /// Takes the next complete line or Ctrl-D, and echoes the keys that it consumes.
-    pub(super) fn next_for_program(&mut self) -> Result<Option<Input>> {
+    /// Takes the next complete line or Ctrl-D, and echoes the keys that it consumes unless the
+    /// program has turned the echo off.
+    pub(super) fn next_for_program(&mut self, is_hidden: bool) -> Result<Option<Input>> {
+        self.set_hidden(is_hidden);
         let mut echo = Vec::new();
         let input = self.next_input(&mut echo);
+        if is_hidden {
+            return Ok(input.or_else(raw::read_hidden_line));
+        }
         output::write_stderr(&echo)?;
         Ok(input)
+    }
+
+    /// Drops the beginning of a password whose prompt has ended, as after a timeout.
+    fn set_hidden(&mut self, is_hidden: bool) {
+        if std::mem::replace(&mut self.is_hidden, is_hidden) && !is_hidden {
+            self.line.clear();
+        }
     }
 
     /// Takes the next complete line or Ctrl-D. If there is none, the error is the incomplete line,
     /// which the user goes on editing at the prompt.
     pub(super) fn next_for_prompt(&mut self) -> Result<Input, String> {
+        self.set_hidden(false);
         self.next_input(&mut Vec::new()).ok_or_else(|| self.take_line())
     }
 
@@ -133,6 +148,11 @@ mod raw {
         LocalFlags, SetArg, SpecialCharacterIndices, Termios, tcgetattr, tcsetattr,
     };
 
+    /// In raw mode, a hidden line arrives key by key like any other.
+    pub(super) fn read_hidden_line() -> Option<super::Input> {
+        None
+    }
+
     /// Keeps the terminal in raw mode, and restores its settings when dropped.
     pub(crate) struct RawMode(Termios);
 
@@ -179,6 +199,13 @@ mod raw {
 
     use anyhow::Result;
 
+    use super::Input;
+
+    /// Blocks until the line is complete. The line editor would show it, and add it to the history.
+    pub(super) fn read_hidden_line() -> Option<Input> {
+        Some(rpassword::read_password().map_or(Input::Interrupt, Input::Line))
+    }
+
     /// A stand-in that never sees a key. Input for programs is read with the line editor instead.
     pub(crate) struct RawMode;
 
@@ -199,9 +226,17 @@ mod tests {
     use super::*;
 
     #[test]
+    #[cfg(unix)]
+    fn an_unfinished_password_does_not_reach_the_prompt() {
+        let mut keyboard = Keyboard { pending: "tul".bytes().collect(), ..Keyboard::default() };
+        assert_eq!(keyboard.next_for_program(true).unwrap(), None);
+        assert_eq!(keyboard.next_for_prompt(), Err(String::new()));
+    }
+
+    #[test]
     fn editing_keys_are_applied_to_typed_ahead_input() {
         let typed = "wrong\x15caé\x7ft\x1b[A\x1b[1;5D\nend\x04ls";
-        let mut keyboard = Keyboard { pending: typed.bytes().collect(), line: Vec::new() };
+        let mut keyboard = Keyboard { pending: typed.bytes().collect(), ..Keyboard::default() };
         assert_eq!(keyboard.next_for_prompt(), Ok(Input::Line("cat".into())));
         assert_eq!(keyboard.next_for_prompt(), Ok(Input::Line("end".into())));
         assert_eq!(keyboard.next_for_prompt(), Ok(Input::EndOfFile));

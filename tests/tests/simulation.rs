@@ -209,7 +209,7 @@ fn stress_exposes_etcds_old_bugs_in_leases_watches_and_recovery() {
         (MemberBug::StalledLeaderRenews, 137, "lease rules"),
         (MemberBug::ForceNewClusterAtWalCommit, 515, "equal states"),
         // Each of these is close to a case that its checker excuses.
-        (MemberBug::ProgressBeforeEvents, 14, "watch guarantees"),
+        (MemberBug::ProgressBeforeEvents, 20, "watch guarantees"),
         (MemberBug::CompactionDropsTombstones, 7, "watch guarantees"),
         (MemberBug::RevokedIdStaysExpired, 8, "lease rules"),
     ] {

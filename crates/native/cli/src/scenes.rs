@@ -59,7 +59,11 @@ fn parse(files: &Files, path: impl Fn(&str) -> String) -> Result<Vec<Scene>> {
 /// # Errors
 /// The start script fails or does not finish.
 pub(crate) fn start(scene: &frame::Scene, terminal: bool) -> Result<Session> {
-    let mut session = Session::boot(scene.options.clone(), terminal)?;
+    run_start_script(Session::boot(scene.options.clone(), terminal)?, scene)
+}
+
+/// The same in a session that has just booted with the scene's options.
+pub(crate) fn run_start_script(mut session: Session, scene: &frame::Scene) -> Result<Session> {
     if let Some(script) = scene.opening() {
         let result = match session.cluster.enter(std::slice::from_ref(&script), &mut |_| Ok(())) {
             Ok(0) => return Ok(session),

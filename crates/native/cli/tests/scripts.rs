@@ -92,6 +92,16 @@ fn a_command_that_needs_a_keyboard_ends_the_script() {
 }
 
 #[test]
+fn a_scene_whose_start_script_needs_a_keyboard_is_refused() {
+    let dir = TempDir::new("scene-login");
+    let texts = "[title]\nen = 'Login'\n[about]\nen = 'Logs in.'";
+    dir.write("login.toml", format!("start = \"su -\\nwhoami\"\nholds = ['rev()==1']\n{texts}"));
+    let args = ["sh", "--scene", "login.toml", "-c", "echo ran"];
+    let (status, output, errors) = run(etcd_lab(&args).current_dir(&dir.0));
+    assert!(status == 2 && output.is_empty() && errors.contains("'su -' starts"), "{errors}");
+}
+
+#[test]
 fn a_login_in_a_here_document_takes_over_its_rest() {
     let script = "ssh controller-0 <<'END'\nuseradd -m bob\nread word\nwört\necho $word\nhostname\n\
                   ssh controller-1\nuseradd -m ann\nsu - ann\nhostname; whoami\nEND\n\

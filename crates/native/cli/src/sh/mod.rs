@@ -114,7 +114,12 @@ fn start_scene(name: &str, terminal: bool) -> Result<Session> {
             Error::msg(lines.collect::<Vec<_>>().join("\n"))
         })?;
     }
-    let session = scenes::start(&scene.scene, terminal)?;
+    let session = Session::boot(scene.scene.options.clone(), terminal)?;
+    // Without a terminal, the start script has no keyboard either.
+    let refusal = begin_script(&session);
+    let session = scenes::run_start_script(session, &scene.scene).map_err(|error| {
+        refusal.take().map_or(error, |text| anyhow!("the start script of {name}: {text}"))
+    })?;
     drop(progress);
     if terminal {
         scenes::print_description(&scene.scene)?;
@@ -145,9 +150,7 @@ fn run_script(session: &mut Session, script: &str, downloads: &mut Downloads) ->
         );
     }
 
-    let refusal = Rc::new(Cell::new(None));
-    let reported = refusal.clone();
-    session.host.borrow_mut().begin_script(move |message| reported.set(Some(message)));
+    let refusal = begin_script(session);
     session.cluster.lab_mut().block_time_commands(true);
     let mut run = |text| exec(&mut session.cluster, text, &refusal, downloads);
     let end = match run(script)? {
@@ -157,6 +160,15 @@ fn run_script(session: &mut Session, script: &str, downloads: &mut Downloads) ->
     };
     let (ScriptEnd::Finished(status) | ScriptEnd::Stopped(status)) = end;
     Ok(status)
+}
+
+/// Returns the cell in which a program that needs a keyboard leaves its message. It has no effect
+/// on an interactive shell.
+fn begin_script(session: &Session) -> Rc<Cell<Option<String>>> {
+    let refusal = Rc::new(Cell::new(None));
+    let reported = refusal.clone();
+    session.host.borrow_mut().begin_script(move |message| reported.set(Some(message)));
+    refusal
 }
 
 /// How a script ended, and its exit status.

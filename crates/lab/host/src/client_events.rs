@@ -20,7 +20,8 @@ type Fields = Vec<(String, String)>;
 
 /// The recent and the unfinished commands and requests after `since_us`.
 pub(crate) fn since(log: &ClientLog, since_us: Micros) -> Vec<ClientEvent> {
-    let (recent, open) = (log.recent.borrow(), log.open.borrow());
+    let recent = log.recent.borrow();
+    let open = log.open.borrow();
     recent.iter().chain(&*open).filter(|it| it.time_us() >= since_us).filter_map(describe).collect()
 }
 

@@ -160,7 +160,8 @@ impl Lab {
 
     fn client_activity(&self) -> (Vec<ClientEvent>, Vec<ClientTally>) {
         let since_us = self.step.as_ref().map_or(0, |state| state.began_us);
-        let (mut all, mut all_tallies) = (Vec::new(), Vec::new());
+        let mut all = Vec::new();
+        let mut all_tallies = Vec::new();
         for machine in &self.machines {
             if let HostReply::ClientEvents(events, tallies) =
                 machine.console.ask(HostQuery::ClientEvents { since_us })

@@ -92,7 +92,15 @@ proptest! {
 
     #[test]
     fn a_link_round_trips(steps in arbitrary_steps()) {
-        let session = session(steps);
+        let mut session = session(steps);
+        prop_assert_eq!(decode(&link::encode_stored(&session)), intact_outcome(&session));
+
+        // A shared link leaves out some of what follows an upload.
+        let log = &session.branches[0].log;
+        let upload = log.inputs.iter().position(|it| matches!(it.what, SessionInput::Upload { .. }));
+        if let Some(moment) = upload.and_then(|at| log.moment_before(at as u32)) {
+            session = Session::from_log(session.url_query.clone(), log.until(moment));
+        }
         for fragment in [link::encode(&session), link::encode_uncompressed(&session)] {
             prop_assert_eq!(decode(&format!("https://x/?seed=1#{fragment}")), intact_outcome(&session));
         }

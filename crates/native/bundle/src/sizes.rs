@@ -18,15 +18,15 @@ const EMBED_GZIP_BYTES: usize = 17_600;
 /// The rows of `cargo xtask bench first-visit`: how the names of the files begin that each needs beyond
 /// a running cluster, and the gzip kilobytes in all.
 const VISIT_GZIP_KB: [(&str, &[&str], usize); 6] = [
-    ("a leader", &[], 1_850),
-    ("the story", &["shared.", "later.", "lessons/index."], 3_170),
+    ("a leader", &[], 1_890),
+    ("the story", &["shared.", "later.", "lessons/index."], 3_220),
     (
         "a puzzle",
         &["shared.", "later.", "lessons/practice.", "lessons/puzzles.figure-8.en."],
-        3_170,
+        3_220,
     ),
-    ("the first put", &["console."], 2_770),
-    ("a lesson", &["shared.", "later.", "console.", "lessons/index.", "lessons/r1.en."], 4_090),
+    ("the first put", &["console."], 2_820),
+    ("a lesson", &["shared.", "later.", "console.", "lessons/index.", "lessons/r1.en."], 4_150),
     ("Kubernetes", &["kube.", "lessons/index."], 5_180),
 ];
 

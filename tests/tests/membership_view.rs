@@ -6,10 +6,12 @@ use draw::members::{
     Card, Change, EntryCopy, Forecast, Membership, Outcome, Progress, memberships, settling_s,
     without_removed,
 };
+use draw::offered::Origin;
 use frame::{Frame, SessionOptions, Status};
 use lab::{InProcess, Lab};
 
 use crate::built_in_scene;
+use crate::offered_commands::{enter, run_offered};
 
 const ADD_LEARNER: &str = "etcdctl member add m4 --learner --peer-urls=http://127.0.0.1:42380";
 const START_M4: &str = "lab start m4";
@@ -43,7 +45,7 @@ fn membership(run: &InProcess) -> Membership {
 
 /// Runs a line, and waits until the connections are stable again.
 fn exec(run: &mut InProcess, line: &str) -> (i32, String) {
-    let result = run.exec(line, run.lab().now() + 600_000_000).expect("it ends");
+    let result = run_offered(run, line, Origin::View);
     // The kubelet reads a changed manifest within 20 seconds.
     let wait_us = if line.contains("manifests") { 30_000_000 } else { 9_000_000 };
     run.run_until(run.lab().now() + wait_us);
@@ -313,11 +315,17 @@ impl Clicks {
     fn make_all_journeys(mut self) -> String {
         const FAILURES: [Change; 3] = [Change::Kill, Change::Stop, Change::Destroy];
         self.follow_to(3);
+        // From here on, the terminal is in states in which a command would not simply work.
+        enter(
+            &mut self.run,
+            "export ETCDCTL_API=2 ETCDCTL_ENDPOINTS=nowhere:1 ETCDCTL_CACERT=/none",
+        );
         self.follow_to(5);
         let is_stranding = |it: &Forecast| it.change == Change::Remove && it.name == "controlplane";
         assert!(!membership(&self.run).forecasts.iter().any(is_stranding));
         (0..2).for_each(|_| self.click(&[Change::Remove]));
         self.follow_to(3);
+        enter(&mut self.run, "cat");
         self.click(&FAILURES);
         let view = membership(&self.run);
         let removal = view.forecasts.iter().find(|it| it.change == Change::Remove);

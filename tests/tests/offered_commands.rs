@@ -16,19 +16,24 @@ fn frame(run: &InProcess) -> Frame {
 }
 
 /// Enters a line in the first terminal, where it need not end.
-fn enter(run: &mut InProcess, line: &str) {
+pub(crate) fn enter(run: &mut InProcess, line: &str) {
     run.lab_mut().try_exec("client", line).expect("the terminal");
     run.run_until(run.lab().now() + SECOND_US);
 }
 
-/// Runs a command as the page does, and returns its output.
-fn press(run: &mut InProcess, line: &str, origin: Origin) -> String {
+/// Runs a command as the page does.
+pub(crate) fn run_offered(run: &mut InProcess, line: &str, origin: Origin) -> (i32, String) {
     let frame = frame(run);
     let open = frame.hosts.iter().map(|it| (it.name.as_str(), it.busy)).collect();
     let terminals = Terminals { frame: &frame, open, has_upload: false };
     let (host, line) = terminals.place(&frame.hosts[0].name, line, origin);
-    let ended = run.exec_on(&host, &line, run.lab().now() + 60 * SECOND_US);
-    let (code, output) = ended.unwrap_or_else(|| panic!("{line} does not end"));
+    let ended = run.exec_on(&host, &line, run.lab().now() + 600 * SECOND_US);
+    ended.unwrap_or_else(|| panic!("{line} does not end"))
+}
+
+/// The output of a command that succeeds.
+fn press(run: &mut InProcess, line: &str, origin: Origin) -> String {
+    let (code, output) = run_offered(run, line, origin);
     assert_eq!(code, 0, "{line}: {output}");
     output
 }

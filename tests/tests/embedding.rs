@@ -254,6 +254,19 @@ fn the_parent_drives_the_documented_frame_and_other_windows_cannot() {
 }
 
 #[test]
+fn an_answer_field_works_in_the_documented_frame() {
+    let frame = documented_frame("embed=full&drill=mod-revision&seed=3");
+    let Embedding { page, .. } = &open_document("", &frame);
+    connect(page);
+    page.enter_frame(0);
+    let field = "[data-testid=lesson-answer]";
+    page.wait_until("the field", || page.count(&format!("{field}:not([readonly])")) == 1);
+    page.click(field);
+    page.type_line("12345");
+    page.wait_until("its command", || page.text("[data-testid=console-log]").contains("12345"));
+}
+
+#[test]
 fn each_single_view_shows_its_part_and_leaves_the_focus_with_the_parent() {
     for (query, shown, hidden) in [
         ("embed=diagram", "[data-testid=stage]", "[data-testid=terminal]"),

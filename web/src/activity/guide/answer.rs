@@ -21,12 +21,13 @@ pub(crate) struct Props {
 pub(crate) fn AnswerField(props: &Props) -> Html {
     let input = use_node_ref();
     let is_refused = use_state(|| false);
-    let onsubmit = {
+    // Enter clicks the button too. A sandboxed frame would block the form's own submission.
+    let onclick = {
         let page = props.page.clone();
         let name = props.name.clone();
         let input = input.clone();
         let is_refused = is_refused.clone();
-        move |event: SubmitEvent| {
+        move |event: MouseEvent| {
             event.prevent_default();
             let Some(input) = input.cast::<HtmlInputElement>() else { return };
             let Some(line) = answer_command(&name, &input.value()) else {
@@ -42,7 +43,7 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
     };
     let label = if props.shows_name { props.name.clone() } else { say("Your answer") };
     html! {
-        <form class="answer" data-name={&props.name} {onsubmit}>
+        <form class="answer" data-name={&props.name}>
             <input
                 ref={input}
                 type="text"
@@ -55,7 +56,7 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
                 readonly={props.disabled}
                 data-testid="lesson-answer"
             />
-            <button type="submit" disabled={props.disabled} data-testid="lesson-answer-submit">
+            <button type="submit" disabled={props.disabled} data-testid="lesson-answer-submit" {onclick}>
                 { say("Check") }
             </button>
             <span class="reason" role="status" hidden={!*is_refused}>

@@ -371,11 +371,12 @@ struct EarlierProps {
 fn EarlierWork(props: &EarlierProps) -> Html {
     let field = use_node_ref();
     let is_unknown = use_state(|| false);
-    let onsubmit = {
+    // Enter clicks the button too. A sandboxed frame would block the form's own submission.
+    let onclick = {
         let controller = Rc::clone(&props.controller);
         let field = field.clone();
         let is_unknown = is_unknown.clone();
-        move |event: SubmitEvent| {
+        move |event: MouseEvent| {
             event.prevent_default();
             let Some(field) = field.cast::<HtmlInputElement>() else { return };
             let active = active_assignment(&controller);
@@ -393,7 +394,7 @@ fn EarlierWork(props: &EarlierProps) -> Html {
             <summary data-testid="assignment-earlier">
                 { say("Did you already work on this assignment on this computer?") }
             </summary>
-            <form class="hand-in-name" {onsubmit}>
+            <form class="hand-in-name">
                 <label class="field">
                     { say("The name that you entered, if any") }
                     <input
@@ -403,7 +404,7 @@ fn EarlierWork(props: &EarlierProps) -> Html {
                         data-testid="assignment-earlier-name"
                     />
                 </label>
-                <button data-testid="assignment-earlier-open">{ say("Show my work") }</button>
+                <button data-testid="assignment-earlier-open" {onclick}>{ say("Show my work") }</button>
             </form>
             <p class="hint" role="status">
                 { is_unknown.then(|| say("There is no other work with this name on this computer.")) }

@@ -1,4 +1,4 @@
-//! Plays Raft's classic scenes on real members, and checks each scene's conclusion against them.
+//! Plays Raft's classic demonstrations on real members, and checks each conclusion against them.
 
 use draw::log::{Content, LogGrid, Mark, NextIndex};
 use draw::{Language, classics};

@@ -174,7 +174,7 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
             let scene = draw::story::Place::parse(value);
             params.story = Some(scene.unwrap_or_default());
             scene.ok_or_else(|| {
-                fill("story={0} is not the number of a scene; using 1.", &[&shown])
+                fill("story={0} is not the number of a part; using 1.", &[&shown])
             })?;
         }
         "view" if matches!(value, "simple" | "full") => {
@@ -359,7 +359,7 @@ mod tests {
             ("?members=0", "members=0 is not a number from 1 to 7; using 3."),
             ("?members=8", "members=8 is not a number from 1 to 7; using 3."),
             ("?profile=2.0", "profile=2.0 is not known (3.3, 3.4, 3.5, 3.6, 3.7); using 3.4."),
-            ("?story=0", "story=0 is not the number of a scene; using 1."),
+            ("?story=0", "story=0 is not the number of a part; using 1."),
             ("?view=x", "view=x is not known (simple, full); using full."),
             ("?v2=yes", "v2=yes is neither 0 nor 1; using 0."),
             ("?quota=-2", "quota=-2 is not a number of bytes; using etcd's default."),

@@ -1,4 +1,4 @@
-//! The texts of Raft's classic scenes, and the picture of a position in one.
+//! The texts of Raft's classic demonstrations, and the picture of a position in one.
 //!
 //! A move and its outcomes become a step of an explanation, so a scene is drawn like any replay.
 

@@ -42,5 +42,5 @@ pub(crate) fn bytes_from_js(bytes: &JsValue) -> Vec<u8> {
 }
 
 pub(crate) fn load_error(error: String) -> String {
-    fill("The exercise could not be loaded: {0}", &[&error])
+    fill("The task could not be loaded: {0}", &[&error])
 }

@@ -259,7 +259,7 @@ fn render_progress(props: &Props) -> Html {
                 page.send(PageRequest::OpenStory(place));
             }
         });
-        let label = fill("Scene {0} of {1}", &[&(scene + 1), &props.scene_count]);
+        let label = fill("Part {0} of {1}", &[&(scene + 1), &props.scene_count]);
         html! {
             <a
                 key={scene}

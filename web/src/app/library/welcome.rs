@@ -114,7 +114,7 @@ fn render_cards(props: &Props) -> Html {
                 "welcome-teach",
                 render_icon(Icon::Present),
                 say("Teach a class"),
-                say("Live demos").into(),
+                say("Demonstrations").into(),
                 click_callback(controller, |controller| {
                     open_library(controller, Category::Lessons, Some(TEACHER_AUDIENCE));
                 }),

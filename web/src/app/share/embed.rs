@@ -9,7 +9,8 @@ use crate::widgets::save_picture::render_formats;
 use yew::prelude::*;
 
 /// The permissions that `docs/embedding.md` explains.
-const SANDBOX: &str = "allow-scripts allow-same-origin allow-modals allow-downloads allow-popups allow-popups-to-escape-sandbox";
+const SANDBOX: &str = "allow-scripts allow-same-origin allow-modals allow-downloads allow-popups \
+                       allow-popups-to-escape-sandbox";
 
 /// The smallest view of `?embed=` that has everything which the page shows.
 fn embedded_view(state: &State, shows_board: bool) -> &'static str {

@@ -1,4 +1,4 @@
-//! The classic scenes of Raft, as drawn logs and the moves that real members play from them.
+//! The classic demonstrations of Raft, as drawn logs and the moves that real members play from them.
 
 use super::logs::Logs;
 use crate::{Command, Move};

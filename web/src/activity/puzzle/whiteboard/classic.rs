@@ -1,4 +1,4 @@
-//! One of Raft's classic scenes: real members play its moves, with one sentence and one picture each.
+//! One of Raft's classic demonstrations: real members play its moves, with one sentence and one picture each.
 
 use super::play::{is_followed, render_player};
 use super::render_head;

@@ -69,7 +69,7 @@ pub(super) fn LearnerView(props: &Props) -> Html {
     let (class, status) = match active.work.remaining_s(now_ms()) {
         Some(0) => ("chip bad", fill("Time is up", &[])),
         _ if is_over => ("chip good", fill("Finished", &[])),
-        _ if is_unassigned => ("chip warn", fill("This exercise does not count", &[])),
+        _ if is_unassigned => ("chip warn", fill("This task does not count", &[])),
         _ if is_exam => ("chip", fill("Exam", &[])),
         _ => ("chip", fill("{0} of {1} steps", &[&solved, &steps().count()])),
     };
@@ -141,7 +141,7 @@ fn render_sheet(
             "The clock starts when you start the exam. It keeps running if you close the page."
         }
         (None, _) => {
-            "The clock starts with your first exercise, and keeps running if you close the page. \
+            "The clock starts with your first task, and keeps running if you close the page. \
              Earlier work does not count."
         }
         (_, None) => "Hand in when you are done. You get a file or a code to send to your teacher.",

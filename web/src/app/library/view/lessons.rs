@@ -100,7 +100,7 @@ impl Listing<'_> {
         };
         html! {
             <section class="classics">
-                <h3>{ say("The classic scenes of Raft") }</h3>
+                <h3>{ say("Classic Raft demonstrations") }</h3>
                 <div class="verbs">{ for Classic::ALL.map(button) }</div>
             </section>
         }

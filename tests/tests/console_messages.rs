@@ -102,7 +102,7 @@ fn continuation_lines_and_stdin_appear_in_their_command_block(lab: &LabPage) {
     let expected = [
         ("cat <<X", "done\n"),
         ("cat", "hello\nhello\n"),
-        ("etcdctl user add root", "Password of root: \n"),
+        ("etcdctl user add root", "Password of root: "),
     ];
     assert_eq!(lines, expected.map(|(line, output)| (line.to_owned(), output.to_owned())));
     lab.click("[data-testid=switch-teacher]");

@@ -110,7 +110,7 @@ impl Visitor {
 
     fn plain_sight<'a>(&'a self, log: &'a SessionLog) -> PlainSight<'a> {
         let logs = self.left.iter().chain([log]).collect();
-        PlainSight { logs, activity: Vec::new(), output: String::new() }
+        PlainSight { logs, texts: Vec::new(), output: String::new() }
     }
 
     fn rewrite(&mut self, replacements: &Replacements) {

@@ -28,6 +28,8 @@ pub(crate) struct Branches {
     pub(crate) diverged_at: Option<u32>,
     /// Hidden lines have been replaced since the last seek, so the conductor has run other inputs.
     pub(crate) is_rewritten: bool,
+    /// The entries that had a hidden line in plain sight. Each enters the log only after that seek.
+    pub(crate) revealing_entries: Vec<String>,
 }
 
 /// A seek that the conductor is working on.
@@ -67,7 +69,14 @@ impl Branches {
 
     pub(crate) fn from_log(log: SessionLog) -> Branches {
         let all = vec![Branch { log: Rc::new(log), origin: None }];
-        Branches { all, current: 0, applied: 0, diverged_at: None, is_rewritten: false }
+        Branches {
+            all,
+            current: 0,
+            applied: 0,
+            diverged_at: None,
+            is_rewritten: false,
+            revealing_entries: Vec::new(),
+        }
     }
 
     pub(crate) fn log(&self) -> &SessionLog {

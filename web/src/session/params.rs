@@ -369,7 +369,12 @@ mod tests {
         ] {
             let params = parse(search);
             assert_eq!(params.warnings, vec![warning.to_string()], "{search}");
-            assert_eq!(params.options, SessionOptions::default(), "{search}");
+            let seed = if params.is_front_page { FRONT_PAGE_SEED } else { 1 };
+            assert_eq!(
+                params.options,
+                SessionOptions { seed, ..SessionOptions::default() },
+                "{search}"
+            );
         }
     }
 }

@@ -35,8 +35,8 @@ pub struct Replacements(BTreeMap<String, String>);
 pub struct PlainSight<'a> {
     /// The session's branches.
     pub logs: Vec<&'a SessionLog>,
-    /// The commands and goals of its lesson or drill.
-    pub activity: Vec<&'a str>,
+    /// Other texts, such as the commands and goals of its lesson or drill.
+    pub texts: Vec<&'a str>,
     /// What its terminals have shown.
     pub output: String,
 }
@@ -151,7 +151,7 @@ impl PlainSight<'_> {
         // After an upload, the output may come from the user's disk.
         let has_upload = self.logs.iter().any(|log| first_upload(log).is_some());
         self.logs.iter().any(is_in_log)
-            || self.activity.iter().copied().any(has_line)
+            || self.texts.iter().copied().any(has_line)
             || (!has_upload && has_line(&self.output))
     }
 }

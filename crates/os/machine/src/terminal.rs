@@ -311,7 +311,8 @@ impl Machine {
     async fn read_keyboard(&self, max_bytes: usize) -> Vec<u8> {
         let keyboard = self.keyboard();
         let reading = Cell::new(None);
-        if keyboard.is_empty() && keyboard.rest.borrow().is_empty() {
+        // The tip is about a command's ordinary input, and not about a password.
+        if keyboard.is_empty() && keyboard.rest.borrow().is_empty() && !keyboard.is_echo_off.get() {
             let exec = keyboard.running.get();
             let hint = self.console_state.observer.on_input_wait(exec);
             hint.into_iter()

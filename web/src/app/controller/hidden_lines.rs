@@ -34,17 +34,18 @@ impl State {
     /// If a line has reached the simulation, a command may have printed it since. Then only the
     /// output before the first hidden read counts.
     fn plain_sight(&self, has_run: bool) -> PlainSight<'_> {
-        let mut activity = Vec::new();
+        let mut texts =
+            Vec::from_iter(self.session.branches.revealing_entries.iter().map(String::as_str));
         let mut steps = Vec::new();
         if let Some(drill) = &self.activities.drill.drill {
-            activity.extend([drill.task.as_str(), &drill.solution]);
+            texts.extend([drill.task.as_str(), &drill.solution]);
             steps.push(&drill.step);
         }
         for step in self.activities.learning.shown_lesson().iter().flat_map(|it| &it.steps) {
-            activity.extend(step.solution.iter().map(String::as_str));
+            texts.extend(step.solution.iter().map(String::as_str));
             steps.push(&step.step);
         }
-        activity.extend(steps.iter().flat_map(|it| &it.goals).map(|goal| goal.check.as_str()));
+        texts.extend(steps.iter().flat_map(|it| &it.goals).map(|goal| goal.check.as_str()));
 
         let blocks = self.consoles().flat_map(|console| {
             console
@@ -54,7 +55,7 @@ impl State {
         });
         let logs = self.session.branches.all.iter().map(|branch| &*branch.log).collect();
         let ended = blocks.filter(|block| !has_run || block.exit_code.is_some());
-        PlainSight { logs, activity, output: ended.map(|it| it.output.text() + "\n").collect() }
+        PlainSight { logs, texts, output: ended.map(|it| it.output.text() + "\n").collect() }
     }
 
     /// The ends of the branches that have more lines without a result than have been replayed.
@@ -88,7 +89,12 @@ pub(crate) fn prepare_entry(controller: &Rc<Controller>, host: &str, entry: Stri
         None => (entry, None),
     };
     drop(state);
-    revealed.iter().for_each(|it| replace_lines(controller, it));
+    if let Some(revealed) = revealed.filter(|it| !it.is_empty()) {
+        controller.change_state(|it| {
+            Rc::make_mut(&mut it.session.branches).revealing_entries.push(entry.clone())
+        });
+        replace_lines(controller, &revealed);
+    }
 
     // The entry waits for this seek. One that is running already is repeated.
     let session = controller.state().session.clone();

@@ -272,7 +272,10 @@ impl Console {
         if let Some(reader) = self.block_mut(by) {
             reader.has_hidden_line |= gone.has_hidden_line;
             let line = gone.line.strip_suffix('\n').unwrap_or(&gone.line);
-            reader.output.push(Kind::Typed, &format!("{line}\n"), BLOCK_BYTES_MAX);
+            // Without echo, not even the end of the line is shown.
+            if !(gone.has_hidden_line && line.is_empty()) {
+                reader.output.push(Kind::Typed, &format!("{line}\n"), BLOCK_BYTES_MAX);
+            }
         }
     }
 

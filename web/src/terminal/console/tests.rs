@@ -157,7 +157,7 @@ fn a_password_does_not_show() {
     add_line(&mut console, 2, "secret");
     console.hide_line(2, "secret");
     console.mark_read_as_input(2, 1);
-    assert_eq!(console.blocks[0].output.text(), "Password of root: \n");
+    assert_eq!(console.blocks[0].output.text(), "Password of root: ");
 }
 
 #[test]

@@ -542,7 +542,9 @@ impl LabPage {
                 .map(|field| field.as_str().expect("a string"))
                 .join(" ")
         };
-        entries.as_array().expect("a list").iter().map(line).collect()
+        // On a busy machine, Chromium sometimes asks for its default icon although the page names one.
+        let lines = entries.as_array().expect("a list").iter().map(line);
+        lines.filter(|line| !line.contains("/favicon.ico - Failed to load")).collect()
     }
 
     /// URLs that the page has fetched from other origins.

@@ -299,7 +299,8 @@ fn the_script_tag_configures_the_cluster_and_selects_the_blocks() {
     let Embedding { page, .. } = &open_document(attributes, body);
     assert_eq!(page.count("etcd-lab-block"), 1);
     wait_for_text(page, 0, "run", "Ausführen");
-    assert_eq!(run_block(page, 0), "stock\n42\n");
+    click(page, 0, "run");
+    wait_for_text(page, 0, "output", "stock\n42\n");
     assert_eq!(page.eval(&format!("return {}.ariaExpanded", part(1, "toggle"))), "false");
 
     page.eval("window.open = (link) => { window.opened = link }");

@@ -106,7 +106,9 @@ impl<'t> Journey<'t> {
         site: Option<&ExportedSite>,
         traces: &'t mut Traces,
     ) -> Journey<'t> {
-        let teachers_site = MockHost::start(courses);
+        // Not every commit has courses.
+        let teachers_site =
+            MockHost::start(courses.ancestors().find(|it| it.is_dir()).expect("a directory"));
         teachers_site.site().allows_any_origin = true;
         teachers_site.site().is_down = true;
         let lab = site.map_or_else(LabPage::start, |site| LabPage::from_dist(site.dir.clone()));

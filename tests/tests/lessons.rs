@@ -235,6 +235,8 @@ fn the_playground_survives_a_lesson_and_a_lesson_survives_a_drill() {
     lab.click("[data-testid=drill-next]");
     lab.wait_until("a drill", || lab.count("[data-testid=drill-goals] li") > 0);
     assert_eq!(lab.count("[data-lesson]"), 0, "the drill takes the lesson's place");
+    // A command waits for the set-up, at whose end the terminal takes the focus.
+    lab.exec_api("true");
     lab.type_keys(Key::Escape);
     lab.type_keys("n");
     let link = lab.eval("return etcdlab.link()");

@@ -168,7 +168,7 @@ fn an_unencrypted_value_can_be_read_and_edited() {
         ));
         lab.click("[data-testid=letter-put]");
     };
-    put("type:", "tpe:");
+    put("type: Opaque", "tpe: Opaque");
     lab.wait_until("the error", || lab.count("[data-testid=letter-error]") == 1);
     assert!(lab.text("[data-testid=letter-error]").contains(r#"unknown field "tpe""#));
     lab.exec_api("export ETCDCTL_CACERT=/etc/kubernetes/pki/etcd/ca.crt; ssh node01");

@@ -74,10 +74,19 @@ fn an_authors_file_without_a_release_means_3_4() {
     let puzzle = read_recording("stored/courses/552d11cd/lessons/puzzles/figure-8.toml");
     let files = [
         ("index.toml", "[[track]]\nid = 'own'\nlessons = ['own']\ntitle.en = 'Own'\n"),
-        ("scenes/plain.toml", "members = 1\ntitle.en = 'Plain'\nabout.en = 'One member.'\n"),
+        (
+            "scenes/plain.toml",
+            "holds = ['leader()']\ntitle.en = 'Plain'\nabout.en = 'One member.'\n",
+        ),
         ("puzzles/own.toml", &puzzle),
-        ("own/en.md", "# Own\n\nA summary.\n\n## step look: Look\n\nLook at the cluster.\n"),
-        ("own/lesson.toml", "minutes = 1\naudience = ['newcomer']\n[[step]]\nid = 'look'\n"),
+        (
+            "own/en.md",
+            "# Own\n\nA summary.\n\n## step look: Look\n\nLook.\n\n### goal led\n\nA leader.\n",
+        ),
+        (
+            "own/lesson.toml",
+            "minutes = 1\naudience = ['newcomer']\n[[step]]\nid = 'look'\nsolution = 'true'\ngoal = [{ name = 'led', check = 'leader()' }]\n",
+        ),
     ];
     let course = lesson::compile(&files.map(|(path, text)| (path.into(), text.into())).into());
     assert_eq!(course.problems, []);

@@ -158,7 +158,7 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
                         { render_diagram(report, &diagram, width, at, &select) }
                     }
                 </div>
-                { shown.map(|report| parts::render_leases(report)) }
+                { shown.map(parts::render_leases) }
                 <p class="hint" data-testid="history-notes" hidden={notes.is_empty()}>{ notes.join(" ") }</p>
             </div>
             <div class="history-selected" data-figure="" aria-live="polite">

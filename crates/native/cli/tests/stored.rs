@@ -91,8 +91,8 @@ fn an_authors_file_without_a_release_means_3_4() {
     let course = lesson::compile(&files.map(|(path, text)| (path.into(), text.into())).into());
     assert_eq!(course.problems, []);
     let lesson = &course.lessons[0].lessons[0];
-    for options in [&lesson.options, &course.scenes[0].scene.options, &course.puzzles["en"].options]
-    {
+    let puzzle = course.puzzles.values().next().expect("the puzzle");
+    for options in [&lesson.options, &course.scenes[0].scene.options, &puzzle.options] {
         assert_eq!(options.profile, "3.4");
     }
 }

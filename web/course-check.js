@@ -93,7 +93,7 @@ export function renderError(error) {
 export function renderProblems({ problems }, testid = 'course-problems') {
   const rows = problems.slice(0, PROBLEMS_MAX).map(({ file, line, text }) => create('li', {}, create('code', {}, line ? `${file}:${line}:` : `${file}:`), ' ', text.slice(0, PROBLEM_CHARS_MAX)));
   if (problems.length > rows.length) rows.push(create('li', {}, say('and {0} more', problems.length - rows.length)));
-  return create('ul', { className: 'course-problems', lang: 'en', tabIndex: 0, hidden: !rows.length, testid }, ...rows);
+  return create('ul', { className: `course-problems ${testid}`, lang: 'en', tabIndex: 0, hidden: !rows.length, testid }, ...rows);
 }
 
 export const styled = loadStyle('./course.css');
@@ -104,5 +104,5 @@ export const styled = loadStyle('./course.css');
  */
 export function draftLink({ items, steps, fragment }) {
   const isRecorded = steps.every(({ id, solution }, at) => id === `s${at + 1}` && solution.startsWith('lab run '));
-  return items.length === 1 && steps.length && isRecorded && fragment ? `${location.pathname}?draft&view=simple#${fragment}` : undefined;
+  return items.length === 1 && steps.length && isRecorded && fragment ? `${location.pathname}?draft#${fragment}` : undefined;
 }

@@ -92,7 +92,7 @@ async function checkFiles(entries) {
   }
   const language = new URLSearchParams(location.search).has('language') ? `&language=${document.documentElement.lang}` : '';
   const rows = report.items.map(({ kind, id, title }) => {
-    const href = `?course=${PREVIEW}&${kind}=${encodeURIComponent(id)}&view=simple${language}`;
+    const href = `?course=${PREVIEW}&${kind}=${encodeURIComponent(id)}${language}`;
     return create('li', {}, create('a', { href, testid: 'course-open' }, title), ' ', create('code', { className: 'muted' }, `${kind}=${id}`));
   });
   const hint = create('p', {}, say('Open a lesson to try it:'));
@@ -113,7 +113,7 @@ function renderLink(link, testid = 'course-link') {
 function renderCarryingLink({ fragment, items: [{ kind, id }] }) {
   const hint = (/** @type {string} */ text) => create('p', { className: 'hint' }, text);
   if (!fragment) return [hint(say('These lessons are too large for a link. Hand out the zip file, or put it on a web server.'))];
-  const link = `${location.origin}${location.pathname}?${kind}=${encodeURIComponent(id)}&view=simple&course=${LINK}#${fragment}`;
+  const link = `${location.origin}${location.pathname}?${kind}=${encodeURIComponent(id)}&course=${LINK}#${fragment}`;
   const text = say('Chat and mail programs may cut this link of {0} characters. Put it on a web page or into a document.', link.length);
   return [
     ...renderLink(link, 'course-carried'),

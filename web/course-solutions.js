@@ -79,7 +79,12 @@ class Trial {
     if (!(await this.until(hasPassed, { realMs: GOALS_MS }))) {
       throw new Error(`the solution does not pass: ${this.find('[data-testid=lesson-goals]')?.innerText.replace(/\s+/g, ' ')}`);
     }
-    this.find('[data-testid=lesson-next]')?.click();
+    // The button first leads through the experiment and its walkthrough.
+    await this.until(() => {
+      const isOver = !this.find(`[data-step="${CSS.escape(id)}"]`);
+      if (!isOver) this.find('[data-testid=lesson-next]')?.click();
+      return isOver;
+    });
   }
 }
 

@@ -8,9 +8,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use etcd_lab_tests::browser::LabPage;
-use etcd_lab_tests::user::{
-    dispatch_click, enter_ok, focus_console, wait_for_leader, wait_for_new_leader,
-};
+use etcd_lab_tests::user::{enter_ok, focus_console, wait_for_leader, wait_for_new_leader};
 use serde_json::json;
 
 const SIZE: (u32, u32) = (1366, 720);
@@ -46,49 +44,49 @@ fn main() {
 
     open(&lab, "members=5&profile=3.4");
     enter_ok(&lab, "etcdctl put name Alice");
-    click(&lab, "kill-leader");
-    lab.wait_until("the replay", || lab.count(".replay") == 1);
-    dispatch_click(&lab, "[data-testid=replay-next]");
+    lab.id("kill-leader").click();
+    lab.wait_until("the replay", || lab.find(".replay").count() == 1);
+    lab.id("replay-next").dispatch_click();
     take("election");
-    click(&lab, "why-cluster");
-    lab.wait_until("the explanation", || lab.count("[data-testid=explanation-step]") > 0);
-    (0..2).for_each(|_| click(&lab, "explanation-next"));
+    lab.id("why-cluster").click();
+    lab.id("explanation-step").wait();
+    (0..2).for_each(|_| lab.id("explanation-next").click());
     take("why");
 
     open(&lab, "profile=3.7");
-    click(&lab, "side-members");
+    lab.id("side-members").click();
     enter_ok(&lab, "sleep 5; etcdctl member add m4 --learner --peer-urls=http://127.0.0.1:42380");
     enter_ok(&lab, "lab start m4; sleep 2");
     lab.eval("document.querySelector('[data-action=promote]').focus()");
     take("members");
 
     open(&lab, "profile=3.7");
-    click(&lab, "side-inside");
+    lab.id("side-inside").click();
     for line in ["put name Alice", "put colour blue", "put name Bob", "del colour"] {
         enter_ok(&lab, &format!("etcdctl {line}"));
     }
     take("inside");
 
     lab.resize(SIZE.0, SIZE.1);
-    lab.open("?lesson=r1&view=simple");
+    lab.open("?lesson=r1");
     wait_for_leader(&lab);
     take("learn");
-    lab.open("?lesson=c1&view=simple&present");
+    lab.open("?lesson=c1&present");
     wait_for_leader(&lab);
     take("demonstrate");
     open(&lab, "drill=lease-put");
     take("practise");
     for (name, query) in [("puzzle", "puzzle=figure-8"), ("whiteboard", "logs=1,1,2/1,1/1,3")] {
-        lab.open(&format!("?{query}&view=simple"));
+        lab.open(&format!("?{query}"));
         take(name);
     }
     open(&lab, "");
-    click(&lab, "teach-button");
+    lab.id("teach-button").click();
     take("teach");
 
     lab.resize(SIZE.0, 860);
     open(&lab, "scene=kubeadm");
-    click(&lab, "registry-map");
+    lab.id("registry-map").click();
     enter_ok(&lab, "sleep 5");
     enter_ok(&lab, "kubectl create deployment web --image=nginx --replicas=3");
     take("registry");
@@ -99,12 +97,8 @@ fn path(name: &str) -> PathBuf {
     test_support::workspace_path(&format!("docs/pictures/{name}.png"))
 }
 
-fn click(lab: &LabPage, testid: &str) {
-    lab.click(&format!("[data-testid={testid}]"));
-}
-
 fn open(lab: &LabPage, query: &str) {
-    lab.open(&format!("?seed=4&view=simple&{query}"));
+    lab.open(&format!("?seed=4&{query}"));
     wait_for_leader(lab);
     focus_console(lab);
 }
@@ -125,17 +119,17 @@ fn record_tour(lab: &LabPage) -> Vec<(Vec<u8>, u16)> {
     record(1, 1500);
     lab.type_line("");
     record(18, FRAME_MS);
-    click(lab, "kill-leader");
+    lab.id("kill-leader").click();
     record(4, FRAME_MS);
     wait_for_new_leader(lab, "m1");
     record(1, 1000);
-    click(lab, "why-cluster");
-    let steps = || lab.count("[data-testid=explanation-step]");
+    lab.id("why-cluster").click();
+    let steps = || lab.id("explanation-step").count();
     lab.wait_until("the explanation", || steps() > 0);
     for _ in 1..steps() {
         sleep(Duration::from_secs(1));
         record(1, 2000);
-        click(lab, "explanation-next");
+        lab.id("explanation-next").click();
     }
     sleep(Duration::from_secs(1));
     record(1, 3000);

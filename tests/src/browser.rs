@@ -25,9 +25,6 @@ pub const TIMEOUT: Duration = Duration::from_secs(60);
 /// Longer than [`TIMEOUT`], so that a hanging promise fails with our error, which names it.
 const SCRIPT_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// How long a hidden or covered element may take to appear.
-const REVEAL_MAX: Duration = Duration::from_secs(6);
-
 const HIDE_SERVICE_WORKERS: &str = "delete Navigator.prototype.serviceWorker";
 
 static BROWSER_MUTEX: Mutex<()> = Mutex::new(());
@@ -113,7 +110,7 @@ pub struct LabPage {
     tab: Tab,
     server: PageServer,
     /// The page may not have drawn the effect of the last key yet.
-    has_undrawn_input: Cell<bool>,
+    pub(crate) has_undrawn_input: Cell<bool>,
     _lock: Option<BrowserLock>,
 }
 
@@ -240,7 +237,7 @@ impl LabPage {
         lab
     }
 
-    fn webdriver(&self) -> &Session {
+    pub(crate) fn webdriver(&self) -> &Session {
         &self.tab.browser.webdriver
     }
 
@@ -448,54 +445,12 @@ impl LabPage {
     }
 
     /// Waits for the frame after a key press or a click, as a user does before looking at the page.
-    fn await_draw(&self) {
+    pub(crate) fn await_draw(&self) {
         if self.has_undrawn_input.take() {
             let script = format!("{}.then(arguments[0])", resolve_after_draw("Promise.resolve()"));
             // It fails if the key has made the page navigate, and then there is nothing to wait for.
             let _ = self.webdriver().post("/execute/async", json!({"script": script, "args": []}));
         }
-    }
-
-    /// Clicks the first element that the CSS selector finds.
-    pub fn click(&self, css: &str) {
-        // Other drivers refuse to click an SVG group, so press the mouse button on its centre.
-        self.with_element(css, |element| {
-            if is_chromium() {
-                self.webdriver().post(&format!("{element}/click"), json!({}))
-            } else {
-                self.webdriver().click_centre(element)
-            }
-        });
-        // Those drivers also return before the page has handled the click.
-        self.has_undrawn_input.set(self.has_undrawn_input.get() || !is_chromium());
-    }
-
-    /// Replaces the text of a field with WebDriver's commands "clear" and "send keys".
-    pub fn clear_and_type(&self, css: &str, text: &str) {
-        let element = self.find_element(css);
-        or_fail(self.webdriver().post(&format!("{element}/clear"), json!({})), css);
-        or_fail(self.webdriver().post(&format!("{element}/value"), json!({"text": text})), css);
-    }
-
-    /// The visible text of the first element that the CSS selector finds.
-    pub fn text(&self, css: &str) -> String {
-        // WebKit's driver omits text that only screen readers get.
-        let path = if is_chromium() { "text" } else { "property/innerText" };
-        let text =
-            self.with_element(css, |element| self.webdriver().get(&format!("{element}/{path}")));
-        text.as_str().expect("a string").to_owned()
-    }
-
-    /// An attribute of the first element that the CSS selector finds.
-    pub fn attribute(&self, css: &str, name: &str) -> Option<String> {
-        let get = |element: &str| self.webdriver().get(&format!("{element}/attribute/{name}"));
-        self.with_element(css, get).as_str().map(str::to_owned)
-    }
-
-    /// How many elements the CSS selector finds.
-    pub fn count(&self, css: &str) -> usize {
-        let found = self.eval(&format!("return document.querySelectorAll({}).length", json!(css)));
-        found.as_u64().unwrap_or_else(|| panic!("{css}: {found}")) as usize
     }
 
     /// Sets the viewport size in CSS pixels. It may be narrower than the minimum window width.
@@ -569,45 +524,14 @@ impl LabPage {
         let foreign = self.cross_origin_requests();
         assert!(foreign.is_empty(), "foreign requests: {foreign:?}");
     }
-
-    /// Sends a command to an element. If the page replaces the element after it was found, the
-    /// command has had no effect, so it is sent to the new one. The same holds for an element that
-    /// the next frames reveal, or that has scrolled under a sticky heading.
-    fn with_element(&self, css: &str, command: impl Fn(&str) -> Result<Value, String>) -> Value {
-        let start = Instant::now();
-        loop {
-            match command(&self.find_element(css)) {
-                Err(error) if error.contains("stale") && start.elapsed() < TIMEOUT => {}
-                Err(error)
-                    if ["not interactable", "click intercepted"]
-                        .iter()
-                        .any(|it| error.contains(it))
-                        && start.elapsed() < REVEAL_MAX =>
-                {
-                    if start.elapsed() > REVEAL_MAX / 3 {
-                        let element = format!("document.querySelector({})", json!(css));
-                        self.eval(&format!("{element}?.scrollIntoView({{block: 'center'}})"));
-                    }
-                    std::thread::sleep(Duration::from_millis(20));
-                }
-                result => return or_fail(result, css),
-            }
-        }
-    }
-
-    fn find_element(&self, css: &str) -> String {
-        self.await_draw();
-        if let Ok(element) = self.webdriver().find_element(css) {
-            return element;
-        }
-        // An element opened by an earlier click may take a moment to appear.
-        self.wait_until(&format!("`{css}`"), || self.count(css) > 0);
-        or_fail(self.webdriver().find_element(css), css)
-    }
 }
 
-fn or_fail<T>(result: Result<T, String>, action: &str) -> T {
-    result.unwrap_or_else(|error| panic!("the browser failed at `{action}`: {error}"))
+#[track_caller]
+pub(crate) fn or_fail<T>(result: Result<T, String>, action: &str) -> T {
+    match result {
+        Ok(value) => value,
+        Err(error) => panic!("the browser failed at `{action}`: {error}"),
+    }
 }
 
 /// Delays a promise's result until the page has drawn it. The page API resolves first and draws with

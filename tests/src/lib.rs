@@ -3,6 +3,7 @@
 pub mod browser;
 mod driver;
 pub mod incomplete_copy;
+pub mod locator;
 pub mod long_session;
 pub mod mock_host;
 pub mod plan;

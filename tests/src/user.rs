@@ -58,7 +58,7 @@ pub fn wait_for_result(lab: &LabPage, blocks_before: usize, line: &str) -> (i64,
 pub fn focus_console(lab: &LabPage) {
     const INPUT: &str = "[data-testid=console-input]";
     if !has_focus(lab, INPUT) {
-        lab.click(INPUT);
+        lab.find(INPUT).click();
     }
 }
 
@@ -91,8 +91,8 @@ pub fn wait_for_echo(lab: &LabPage, command: &str) {
 /// Waits until the diagram shows a leader, and returns its name.
 pub fn wait_for_leader(lab: &LabPage) -> String {
     let leading = "[data-testid=member][data-role=leader][data-status=running]";
-    lab.wait_until("a leader in the picture", || lab.count(leading) == 1);
-    lab.attribute(leading, "data-name").expect("a name")
+    lab.wait_until("a leader in the picture", || lab.find(leading).count() == 1);
+    lab.find(leading).attribute("data-name").expect("a name")
 }
 
 /// Waits until the diagram shows a leader other than `gone`, and returns its name.
@@ -100,15 +100,8 @@ pub fn wait_for_new_leader(lab: &LabPage, gone: &str) -> String {
     let leading = format!(
         "[data-testid=member][data-role=leader][data-status=running]:not([data-name={gone}])"
     );
-    lab.wait_until("another leader in the picture", || lab.count(&leading) >= 1);
-    lab.attribute(&leading, "data-name").expect("a name")
-}
-
-/// Dispatches a click on a diagram element, which a real click could miss while it moves.
-pub fn dispatch_click(lab: &LabPage, css: &str) {
-    lab.eval(&format!(
-        "document.querySelector({css:?}).dispatchEvent(new MouseEvent('click', {{bubbles: true}}))"
-    ));
+    lab.wait_until("another leader in the picture", || lab.find(&leading).count() >= 1);
+    lab.find(&leading).attribute("data-name").expect("a name")
 }
 
 /// The selector of a member in the diagram.
@@ -119,7 +112,7 @@ pub fn member_selector(name: &str) -> String {
 /// Waits until the diagram shows this status for a member.
 pub fn wait_for_status(lab: &LabPage, name: &str, status: &str) {
     let shown = format!("{}[data-status={status}]", member_selector(name));
-    lab.wait_until(&format!("{name} to be shown as {status}"), || lab.count(&shown) == 1);
+    lab.wait_until(&format!("{name} to be shown as {status}"), || lab.find(&shown).count() == 1);
 }
 
 /// The member's client endpoint, `127.0.0.1:PORT`.
@@ -175,7 +168,7 @@ pub fn choose_file(lab: &LabPage, css: &str, text: &str) {
 
 /// Selects a file with this name and content in a file input.
 pub fn choose_binary_file(lab: &LabPage, css: &str, name: &str, bytes: &[u8]) {
-    lab.wait_until(css, || lab.count(css) == 1);
+    lab.wait_until(css, || lab.find(css).count() == 1);
     lab.eval(&format!(
         "const data = new DataTransfer();
          data.items.add(new File([new Uint8Array({bytes:?})], {}));

@@ -76,91 +76,93 @@ fn the_page_has_no_serious_violation_in_its_states() {
             }
         };
         lab.open("?lesson=v1&step=again");
-        lab.wait_until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);
-        lab.click("[data-testid=lesson-hint]");
-        lab.click("[data-testid=predict-option]");
+        lab.find("[data-testid=lesson-goals] li").wait();
+        lab.id("lesson-hint").click();
+        lab.id("predict-option").click();
         audit("lesson");
-        lab.click("[data-testid=lesson-leave]");
-        lab.wait_until("the lessons", || lab.count("[data-testid=catalogue] li") > 0);
+        lab.id("lesson-leave").click();
+        lab.find("[data-testid=catalogue] li").wait();
         audit("catalogue");
         lab.open("?drill=put-value&seed=77");
-        lab.wait_until("the drill", || lab.count("[data-testid=drill-goals] li") > 0);
+        lab.find("[data-testid=drill-goals] li").wait();
         audit("drill");
         lab.open("?puzzle=blind-append");
-        lab.wait_until("the puzzle", || lab.count("[data-verdict=open]") > 0);
-        lab.click("[data-testid=puzzle-hint]");
+        lab.find("[data-verdict=open]").wait();
+        lab.id("puzzle-hint").click();
         audit("puzzle");
         lab.open("?logs=1,2/1,2/1");
-        lab.wait_until("the whiteboard", || lab.count("[data-testid=logs]") > 0);
-        lab.click("[data-place=m1-0]");
+        lab.id("logs").wait();
+        lab.find("[data-place=m1-0]").click();
         audit("whiteboard");
         lab.open("?drill=linearizable&seed=1");
-        lab.click("[data-testid=history-check]");
+        lab.id("history-check").click();
         audit("histories");
         lab.await_promise("etcdlabBoot.previewLessons()", vec![]);
         audit("own lessons");
         lab.goto("manual/errors.html");
         audit("manual");
         lab.open("?scene=lost-quorum");
-        lab.wait_until("what it is about", || lab.count("[data-testid=scene]") > 0);
+        lab.id("scene").wait();
         audit("scene");
         lab.open("?seed=1");
         lab.exec_api("etcdctl put a 1; etcdctl put a 2; etcdctl del a; etcdctl put b 3");
-        lab.click("[data-testid=side-inside]");
-        lab.wait_until("the inside", || lab.count("[data-testid=inside-subject]") > 0);
+        lab.id("side-inside").click();
+        lab.id("inside-subject").wait();
         audit("inside");
         lab.open("?seed=1");
         audit("fresh");
         lab.exec_api("etcdctl put name Alice; etcdctl get nothing --oops");
         lab.act(json!({"kind": "kill", "member": "m2"}));
-        lab.click(&user::member_selector("m2"));
+        lab.find(&user::member_selector("m2")).click();
         audit("in use");
-        lab.click("[data-testid=why-member]");
-        lab.wait_until("the explanation", || lab.count("[data-testid=explanation] svg") > 0);
+        lab.id("why-member").click();
+        lab.find("[data-testid=explanation] svg").wait();
         audit("explanation");
-        lab.click("[data-testid=explanation-close]");
-        lab.click(&user::member_selector("m1"));
+        lab.id("explanation-close").click();
+        lab.find(&user::member_selector("m1")).click();
         lab.type_keys("y");
         for (name, open) in [
             ("keys", "[data-testid=keys-grid] [data-key=name]"),
             ("keys in order", "[data-testid=keys-sorted]"),
             ("one key", "[data-testid=keys-grid] [data-key=name]"),
         ] {
-            lab.wait_until(name, || lab.count(open) > 0);
+            lab.find(open).wait();
             if name != "keys" {
-                lab.click(open);
+                lab.find(open).click();
             }
             audit(name);
         }
-        lab.wait_until("one key", || lab.count("[data-testid=key-value]") > 0);
+        lab.id("key-value").wait();
         if width < 1000 {
             continue;
         }
-        lab.click("[data-testid=present]");
+        lab.id("present").click();
         // Escape has no effect before the page has drawn what it should close.
-        lab.wait_until("the slide", || lab.count("[data-presenting=true] .picture") > 0);
+        lab.find("[data-presenting=true] .picture").wait();
         audit("presenting");
         lab.type_keys(Key::Escape);
-        lab.wait_until("the page", || lab.count("[data-presenting=false]") > 0);
+        lab.find("[data-presenting=false]").wait();
         for (name, open, content) in [
             ("new cluster", "door-button", "[data-testid=scene-lost-quorum]"),
             ("cheat sheet", "cheats-button", "[data-testid=cheats-search]"),
             ("what is real", "honest-button", "[data-testid=measure]"),
         ] {
-            lab.click(&format!("[data-testid={open}]"));
-            lab.wait_until(name, || lab.count(&format!("dialog[open] {content}")) > 0);
+            lab.id(open).click();
+            lab.wait_until(name, || lab.find(format!("dialog[open] {content}")).count() > 0);
             audit(name);
             lab.type_keys(Key::Escape);
-            lab.wait_until("no dialog", || lab.count("dialog[open]") == 0);
+            lab.find("dialog[open]").wait_until_gone();
         }
-        lab.click("[data-testid=console-input]");
+        lab.id("console-input").click();
         lab.type_keys(TypingData::from("vi notes.txt") + Key::Enter);
-        lab.wait_until("the editor", || lab.count("[data-testid=editor][open]") > 0);
+        lab.find("[data-testid=editor][open]").wait();
         audit("editor");
-        lab.click("[data-testid=editor-close]");
-        lab.click("[data-testid=console-input]");
+        lab.id("editor-close").click();
+        lab.id("console-input").click();
         lab.type_keys(TypingData::from("etcdctl member ") + Key::Tab + Key::Tab);
-        lab.wait_until("completions", || lab.count("[data-testid=completions] [role=option]") > 1);
+        lab.wait_until("completions", || {
+            lab.find("[data-testid=completions] [role=option]").count() > 1
+        });
         audit("completions");
     }
     assert!(found.is_empty(), "{}", found.join("\n"));

@@ -53,42 +53,41 @@ fn run(lab: &LabPage, script: &str) -> Value {
     lab.await_promise(&format!("(async () => {{ {script} }})().then((it) => it ?? null)"), vec![])
 }
 
-fn click(lab: &LabPage, testid: &str) {
-    let css = format!("[data-testid={testid}]:enabled");
-    lab.wait_until(&css, || lab.count(&css) > 0);
-    lab.click(&css);
-}
-
 fn wait_for_task(lab: &LabPage, seed: usize, task: &str) {
     let css = format!("[data-lesson='exam.cka.{seed}.{task}']");
-    lab.wait_until(&css, || lab.count(&css) > 0);
+    lab.find(&css).wait();
 }
 
 fn start_exam(lab: &LabPage, seed: usize) {
     lab.open(&format!("?exam=cka&seed={seed}&task=quota"));
-    click(lab, "exam-start");
+    lab.id("exam-start").and(":enabled").click();
 }
 
 /// Writes `/tmp/mine` in the playground, which the exam then suspends.
 fn start_exam_from_playground(lab: &LabPage) {
     lab.open("?seed=9");
     lab.exec_api("echo playground > /tmp/mine");
-    click(lab, "lessons-button");
-    click(lab, "library-exams");
-    click(lab, "library-exam-cka");
-    click(lab, "exam-start");
+    lab.id("lessons-button").and(":enabled").click();
+    lab.id("drills-button").click();
+    lab.id("drill-exams").click();
+    lab.id("library-exam-cka").and(":enabled").click();
+    lab.id("exam-start").and(":enabled").click();
 }
 
 /// Hands the shown exam in, and returns its score.
 fn hand_in(lab: &LabPage) -> String {
     lab.eval("window.confirm = () => true");
-    click(lab, "exam-hand-in");
-    lab.wait_until("the result", || lab.count("dialog[open] [data-testid=exam-result]") == 1);
-    lab.attribute("[data-testid=exam-result]", "data-score").expect("it has a score")
+    lab.id("exam-hand-in").and(":enabled").click();
+    lab.wait_until("the result", || {
+        lab.find("dialog[open] [data-testid=exam-result]").count() == 1
+    });
+    lab.id("exam-result").attribute("data-score").expect("it has a score")
 }
 
 fn wait_for_notice(lab: &LabPage, text: &str) {
-    lab.wait_until(text, || lab.count(".banner .notice") > 0 && lab.text(".banner").contains(text));
+    lab.wait_until(text, || {
+        lab.find(".banner .notice").count() > 0 && lab.find(".banner").text().contains(text)
+    });
 }
 
 fn location(lab: &LabPage) -> String {
@@ -99,15 +98,15 @@ fn location(lab: &LabPage) -> String {
 fn the_playground_and_the_drills_never_show_an_exams_cluster() {
     let lab = LabPage::start();
     start_exam_from_playground(&lab);
-    click(&lab, "exam-task-10");
+    lab.id("exam-task-10").and(":enabled").click();
     lab.wait_until("the task", || location(&lab).ends_with("task=quota"));
     lab.exec_api("echo exam > /tmp/mine");
     let exam = location(&lab);
     for button in ["playground-button", "drills-button"] {
-        click(&lab, button);
+        lab.id(button).and(":enabled").click();
         assert_eq!(lab.exec_api("cat /tmp/mine").1, "playground\n", "{button}");
         assert!(location(&lab).starts_with("?seed=9"), "{button}");
-        click(&lab, "exam-resume");
+        lab.id("exam-resume").and(":enabled").click();
         assert_eq!(lab.exec_api("cat /tmp/mine").1, "exam\n", "{button}");
         assert_eq!(location(&lab), exam);
     }
@@ -116,21 +115,21 @@ fn the_playground_and_the_drills_never_show_an_exams_cluster() {
         "window.addresses = new Set(); setInterval(() => addresses.add(location.search.slice(0, 9)), 5)",
     );
     for (task, number) in [TASKS[1], TASKS[0]] {
-        click(&lab, &format!("exam-task-{number}"));
+        lab.id(&format!("exam-task-{number}")).and(":enabled").click();
         lab.wait_until(task, || location(&lab).ends_with(task));
         lab.exec_api("true");
     }
     assert_eq!(lab.eval("return [...addresses]"), json!(["?exam=cka"]));
-    click(&lab, "playground-button");
+    lab.id("playground-button").and(":enabled").click();
     lab.wait_until("the playground", || location(&lab).starts_with("?seed=9"));
     lab.eval("history.back()");
     lab.wait_until("the exam's address", || location(&lab).starts_with("?exam="));
-    lab.wait_until("the exam", || lab.count("[data-testid=exam][data-phase=running]") == 1);
+    lab.wait_until("the exam", || lab.find("[data-testid=exam][data-phase=running]").count() == 1);
     assert_eq!(lab.exec_api("cat /tmp/mine").1, "exam\n");
-    click(&lab, "playground-button");
+    lab.id("playground-button").and(":enabled").click();
     lab.reload();
     assert_eq!(lab.exec_api("cat /tmp/mine").1, "playground\n");
-    click(&lab, "exam-resume");
+    lab.id("exam-resume").and(":enabled").click();
     assert_eq!(lab.exec_api("cat /tmp/mine").1, "exam\n");
     lab.assert_clean();
 }
@@ -169,8 +168,8 @@ fn a_task_that_was_left_before_its_last_command_ended_is_graded_at_the_end() {
     });
     // Another attempt does not replace this one.
     lab.open("?exam=cka&seed=3&task=quota");
-    lab.wait_until("the other attempt", || lab.count("[data-testid=exam-continue-other]") == 1);
-    click(&lab, "exam-start");
+    lab.wait_until("the other attempt", || lab.id("exam-continue-other").count() == 1);
+    lab.id("exam-start").and(":enabled").click();
     lab.open("?exam=cka&seed=2&task=replace-member");
     assert_eq!(hand_in(&lab), "8");
     lab.assert_clean();
@@ -197,8 +196,10 @@ fn a_command_typed_ahead_runs_in_the_task_that_was_chosen_last() {
         ),
     );
     assert_eq!(lab.await_promise("old.then((it) => it.code)", vec![]), 2);
-    lab.wait_until("the result", || lab.count("dialog[open] [data-testid=exam-result]") == 1);
-    assert_ne!(lab.attribute("[data-testid=exam-result-6]", "data-points").as_deref(), Some("0"));
+    lab.wait_until("the result", || {
+        lab.find("dialog[open] [data-testid=exam-result]").count() == 1
+    });
+    assert_ne!(lab.id("exam-result-6").attribute("data-points").as_deref(), Some("0"));
     lab.assert_clean();
 }
 
@@ -208,17 +209,17 @@ fn a_task_that_an_update_has_changed_keeps_its_points() {
     start_exam(&lab, 2);
     lab.exec_api(&solution(2, "quota"));
     // A reset by mistake can be undone.
-    click(&lab, "lesson-reset-step");
-    click(&lab, "exam-undo-reset");
+    lab.id("lesson-reset-step").and(":enabled").click();
+    lab.id("exam-undo-reset").and(":enabled").click();
     assert_eq!(lab.exec_api("etcdctl alarm list"), (0, String::new()));
-    click(&lab, "exam-task-6");
+    lab.id("exam-task-6").and(":enabled").click();
     wait_for_task(&lab, 2, "replace-member");
     // As if another version had graded another variant.
     lab.eval(
         r"const key = 'etcd-lab.exam.cka';
           localStorage[key] = localStorage[key].replace(/graded quota \d+ \d+/, 'graded quota 3 1')",
     );
-    click(&lab, "exam-task-10");
+    lab.id("exam-task-10").and(":enabled").click();
     wait_for_notice(&lab, "An update of this site has changed this task");
     lab.exec_api("etcdctl del --prefix /");
     assert_eq!(hand_in(&lab), "8");
@@ -247,7 +248,7 @@ fn an_exam_attempt_in_the_format_of_552d11cd_continues_and_keeps_its_points() {
 fn a_click_that_meets_other_roles_in_a_replay_is_reported_every_time() {
     let lab = LabPage::start();
     lab.open("?seed=4");
-    click(&lab, "kill-leader");
+    lab.id("kill-leader").and(":enabled").click();
     lab.exec_api("true");
     let link = lab.eval("return etcdlab.link({moment: true})");
     let mut session =
@@ -273,16 +274,16 @@ struct Tab {
 /// Performs a step in tab number `at`. Damage is a reset, and an update is tested on its own.
 fn perform(lab: &LabPage, at: usize, tab: &mut Tab, step: Step) -> Value {
     let script = match (step, tab.task) {
-        (Step::OpenPlayground, _) => "await tab.click('playground-button')".into(),
-        (Step::OpenLesson, _) => "await tab.click('teach-button'); await tab.click('lessons-button');
-            await tab.click('lesson-v1'); await until('v1', () => tab.find('[data-lesson=v1]'))"
+        (Step::OpenPlayground, _) => "await tab.find('playground-button').click()".into(),
+        (Step::OpenLesson, _) => "await tab.find('teach-button').click(); await tab.find('lessons-button').click();
+            await tab.find('lesson-v1').click(); await until('v1', () => tab.find('[data-lesson=v1]'))"
             .into(),
-        (Step::OpenDrill, _) => "await tab.click('drills-button')".into(),
+        (Step::OpenDrill, _) => "await tab.find('drills-button').click()".into(),
         (Step::OpenTask { attempt, task }, shown) => {
             let seed = SEEDS[attempt];
             let (id, number) = TASKS[task];
             let open = if shown.is_some_and(|(shown, _)| shown == seed) {
-                format!("await tab.click('exam-task-{number}')")
+                format!("await tab.find('exam-task-{number}').click()")
             } else {
                 format!("await tab.load((it) => it.href = base + '?exam=cka&seed={seed}&task={id}')")
             };
@@ -298,7 +299,7 @@ fn perform(lab: &LabPage, at: usize, tab: &mut Tab, step: Step) -> Value {
              await tab.window.etcdlab.act({{kind: 'speed', value: 1}})",
             json!(solution(seed, TASKS[task].0))
         ),
-        (Step::DamageTask | Step::ResetTask, Some(_)) => "await tab.click('lesson-reset-step')".into(),
+        (Step::DamageTask | Step::ResetTask, Some(_)) => "await tab.find('lesson-reset-step').click()".into(),
         (Step::Reload, _) => "await tab.load((it) => it.reload())".into(),
         (Step::FillStorage, _) => "for (let size = 1 << 23, n = 0; size >= 1; n++) {
               try { localStorage[`junk${n}-${Date.now()}`] = 'x'.repeat(size) } catch { size >>= 1 }

@@ -54,7 +54,8 @@ fn the_attached_page_shows_real_clients_and_injects_faults() {
     let (base, fragment) = url.split_at(url.find('#').unwrap());
     let lab = LabPage::from_url(base);
     lab.open(fragment);
-    let has = |css: &str, text: &str| lab.count(css) > 0 && lab.text(css).contains(text);
+    let has =
+        |css: &str, text: &str| lab.find(css).count() > 0 && lab.find(css).text().contains(text);
     lab.wait_until("the endpoints", || has("[data-testid=endpoints]", &address));
 
     assert_succeeds(send_put(&address));
@@ -68,24 +69,24 @@ fn the_attached_page_shows_real_clients_and_injects_faults() {
     lab.wait_until("the fault", || has("[data-testid=request-faults]", "--client shop"));
     let _failed = send_put(&address);
     lab.wait_until("its error", || has(&row("failed"), "etcdserver: no leader"));
-    lab.click("[data-testid=requests-errors]");
-    lab.wait_until("only the error", || lab.count("[data-testid=request]") == 1);
+    lab.id("requests-errors").click();
+    lab.wait_until("only the error", || lab.id("request").count() == 1);
     ctl("latency 1s");
     lab.wait_until("the latency", || has("[data-testid=request-faults]", "latency"));
-    lab.click("[data-testid=heal-all]");
+    lab.id("heal-all").click();
     lab.wait_until("its end", || !ctl("status").contains("latency"));
 
-    lab.click("[data-testid=blackhole]");
-    lab.click("[data-testid=blackhole-switch][data-client=shop][data-member=m1]");
+    lab.id("blackhole").click();
+    lab.find("[data-testid=blackhole-switch][data-client=shop][data-member=m1]").click();
     lab.wait_until("the blackhole", || ctl("status").contains("shop>m1"));
     let held = send_put(&address);
-    lab.click("[data-testid=heal-all]");
+    lab.id("heal-all").click();
     assert_succeeds(held);
 
     let before = wait_for_leader(&lab);
     ctl("kill leader");
     wait_for_new_leader(&lab, &before);
-    lab.click("[data-testid=registry-map]");
+    lab.id("registry-map").click();
     lab.wait_until("the key under /registry", || has("[data-testid=registry]", "pods"));
     lab.assert_clean();
 

@@ -29,20 +29,20 @@ fn press_keys(lab: &LabPage, keys: &str) {
 
 /// Empties the line and the screen.
 fn clear_terminal(lab: &LabPage) {
-    lab.click(INPUT);
+    lab.find(INPUT).click();
     press_keys(lab, "C-e C-u C-l");
     lab.wait_until("an empty terminal", || console_blocks(lab).is_empty());
 }
 
 fn background_output_appears_below_the_last_finished_command(lab: &LabPage) {
     enter_ok(lab, "etcdctl watch name &");
-    let notice = lab.text("[data-testid=job-notice]");
+    let notice = lab.id("job-notice").text();
     assert_eq!(enter_ok(lab, "echo [1] $!").trim(), notice);
     enter_ok(lab, "(sleep 1; etcdctl put name Alice > put.txt) &");
     lab.wait_until("the event", || {
         console_blocks(lab).last().is_some_and(|block| block.output.contains("PUT\nname\nAlice\n"))
     });
-    let source = lab.attribute(".piece[data-source]", "data-source").expect("a label");
+    let source = lab.find(".piece[data-source]").attribute("data-source").expect("a label");
     assert!(source.contains("etcdctl watch name &"), "{source}");
     enter_ok(lab, "kill %1");
 }
@@ -84,11 +84,11 @@ fn escape_dot_and_keys_after_selecting_output_reach_the_line(lab: &LabPage) {
 }
 
 fn a_put_without_a_value_shows_that_it_waits_for_stdin(lab: &LabPage) {
-    lab.click(INPUT);
+    lab.find(INPUT).click();
     lab.type_keys(TypingData::from("etcdctl put name") + Key::Enter);
-    lab.wait_until("the tip", || lab.text("[data-testid=console-log]").contains("press Ctrl-D"));
+    lab.wait_until("the tip", || lab.id("console-log").text().contains("press Ctrl-D"));
     lab.wait_until("an empty prompt, as no shell reads now", || {
-        lab.text("label.prompt").trim() == ""
+        lab.find("label.prompt").text().trim() == ""
     });
     lab.type_keys(TypingData::from("Alice") + Key::Enter);
     lab.press_chord(Key::Control, "d");
@@ -99,7 +99,7 @@ fn a_put_without_a_value_shows_that_it_waits_for_stdin(lab: &LabPage) {
 fn the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r(lab: &LabPage) {
     enter_ok(lab, "etcdctl put name 'Alice B'");
     enter_ok(lab, "echo two words");
-    lab.click(INPUT);
+    lab.find(INPUT).click();
     lab.type_keys("one two three");
     for (keys, expected) in [
         ("C-u", ""),
@@ -121,14 +121,14 @@ fn the_line_is_edited_with_readlines_keys_and_found_again_with_ctrl_r(lab: &LabP
     let before = console_blocks(lab).len();
     press_keys(lab, "C-r put");
     assert_eq!(input_text(lab), "etcdctl put name 'Alice B'");
-    let prompt = lab.text("label.prompt");
+    let prompt = lab.find("label.prompt").text();
     assert!(prompt.starts_with("(reverse-i-search)`put'"), "{prompt}");
     lab.type_keys(Key::Enter);
     assert_eq!(wait_for_result(lab, before, "etcdctl put name 'Alice B'"), (0, "OK\n".to_owned()));
 
     // Right accepts the grey suggestion from history, which never runs by itself.
     lab.type_keys("echo tw");
-    lab.wait_until("a ghost", || lab.text("[data-testid=console-ghost]").ends_with("o words"));
+    lab.wait_until("a ghost", || lab.id("console-ghost").text().ends_with("o words"));
     lab.type_keys(Key::Right);
     assert_eq!(input_text(lab), "echo two words");
     press_keys(lab, "C-l");
@@ -141,7 +141,7 @@ fn history_and_settings_survive_reload_and_the_url_disables_completion() {
     lab.open("");
     wait_for_leader(&lab);
     enter_ok(&lab, "echo kept");
-    lab.click("[data-testid=switch-teacher]");
+    lab.id("switch-teacher").click();
     let stored = |name: &str| lab.eval(&format!("return localStorage.getItem('etcd-lab.{name}')"));
     lab.wait_until("a stored history", || stored("history") == json!("echo kept"));
     assert_eq!(stored("settings"), json!("completion=1 teacher=0"));
@@ -155,9 +155,9 @@ fn history_and_settings_survive_reload_and_the_url_disables_completion() {
     };
     assert_eq!(checked("teacher"), json!([false, false]));
     assert_eq!(checked("completion"), json!([false, true]));
-    lab.click(INPUT);
+    lab.find(INPUT).click();
     lab.type_keys("echo k");
-    assert_eq!(lab.text("[data-testid=console-ghost]"), "", "no ghost where completion is off");
+    assert_eq!(lab.id("console-ghost").text(), "", "no ghost where completion is off");
     lab.type_keys(Key::Tab);
     assert_eq!(input_text(&lab), "echo k");
     assert!(has_focus(&lab, INPUT));
@@ -181,8 +181,8 @@ fn the_console_works_without_local_storage() {
     lab.open("");
     wait_for_leader(&lab);
     enter_ok(&lab, "echo one");
-    lab.click("[data-testid=switch-completion]");
-    lab.click(INPUT);
+    lab.id("switch-completion").click();
+    lab.find(INPUT).click();
     lab.type_keys(Key::Up);
     assert_eq!(input_text(&lab), "echo one");
     lab.assert_clean();
@@ -200,12 +200,12 @@ fn the_console_does_not_trap_keyboard_focus(lab: &LabPage) {
 }
 
 fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output(lab: &LabPage) {
-    let strip = || lab.text("[data-testid=console-log] li:last-child [data-testid=strip]");
+    let strip = || lab.find("[data-testid=console-log] li:last-child [data-testid=strip]").text();
     assert_eq!(enter_ok(lab, "etcdctl put name Alice"), "OK\n");
     assert_eq!(strip(), "", "a success needs no status line");
     let prompt_top = "return document.querySelector('label.prompt').getBoundingClientRect().top";
     let before = lab.eval(prompt_top);
-    lab.click("[data-testid=strip-marker]");
+    lab.id("strip-marker").click();
     assert_eq!(lab.eval(prompt_top), before, "the status line must not shift the layout");
     let put = strip();
     for part in ["exit 0", "revision 2", "127.0.0.1:2379", "leader m", "at ", "took "] {
@@ -225,12 +225,13 @@ fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output(l
     );
     let copied = copied.as_str().expect("a text");
     assert!(copied.contains("OK") && !copied.contains("revision"), "{copied}");
-    lab.click("[data-testid=hold-play]");
+    lab.id("hold-play").click();
     lab.wait_until("an echo", || {
         console_blocks(lab).last().is_some_and(|b| b.echo && b.status == Some(0))
     });
-    let hidden =
-        lab.count("[data-testid=console-log] li:last-child [data-testid=strip]:not([hidden])");
+    let hidden = lab
+        .find("[data-testid=console-log] li:last-child [data-testid=strip]:not([hidden])")
+        .count();
     assert_eq!(hidden, 0, "a click's echo has no strip");
 }
 
@@ -242,17 +243,17 @@ fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line(lab: &La
     assert!(!fetched(), "it weighs on every start");
     // Letter shortcuts only work outside the console, so leave it first.
     lab.type_keys(Key::Escape + "e");
-    lab.wait_until("the sheet", || lab.count("[data-testid=cheats] tbody button") > 80);
+    lab.wait_until("the sheet", || lab.find("[data-testid=cheats] tbody button").count() > 80);
     assert!(fetched());
     assert!(has_focus(lab, "[data-testid=cheats-search]"));
     let top =
         "return document.querySelector('[data-testid=cheats-search]').getBoundingClientRect().top";
     let before = lab.eval(top);
     lab.type_keys("set /name alice");
-    lab.wait_until("one task", || lab.count("[data-testid=cheats] tbody button") == 2);
+    lab.wait_until("one task", || lab.find("[data-testid=cheats] tbody button").count() == 2);
     assert_eq!(lab.eval(top), before, "the search jumps as it finds less");
-    lab.click("[data-testid=cheats] tbody td:nth-child(2) button");
-    lab.wait_until("a closed dialog", || lab.count("dialog[open]") == 0);
+    lab.find("[data-testid=cheats] tbody td:nth-child(2) button").click();
+    lab.find("dialog[open]").wait_until_gone();
     lab.wait_until("the focus in the line", || has_focus(lab, INPUT));
     assert_eq!(input_text(lab), "ETCDCTL_API=2 etcdctl set /name Alice");
 }
@@ -307,11 +308,11 @@ fn long_output_is_complete_and_a_large_paste_runs(lab: &LabPage) {
     let expected: String = (1..=10_000).map(|n| format!("{n}\n")).collect();
     assert_eq!(enter_ok(lab, "seq 1 10000"), expected);
     lab.wait_until("an offer to copy", || {
-        lab.text("[data-testid=console-log] li:last-child [data-testid=copy-output]")
+        lab.find("[data-testid=console-log] li:last-child [data-testid=copy-output]").text()
             == "Copy all 10000 lines"
     });
     let text = "\u{e9}\u{20ac}\u{1f600} \n".repeat(10_000);
-    lab.click(INPUT);
+    lab.find(INPUT).click();
     let before = console_blocks(lab).len();
     lab.await_promise(
         "(async (text) => {
@@ -375,7 +376,7 @@ fn input_and_output_wrap_at_the_left_edge_and_only_tables_scroll_sideways() {
     let lab = LabPage::start();
     lab.open("");
     wait_for_leader(&lab);
-    lab.click("[data-testid=try-command]");
+    lab.id("try-command").click();
     lab.wait_until("the suggestion in the line", || input_text(&lab) == "etcdctl put name Alice");
     lab.wait_until("the focus in the line", || has_focus(&lab, INPUT));
     press_keys(&lab, "C-u");
@@ -413,14 +414,10 @@ fn beside_a_kubernetes_lesson_the_terminal_has_100_columns_and_20_lines() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?lesson=d2");
-    lab.wait_until("the lesson's goals or question", || {
-        lab.count("[data-testid=predict-option], [data-testid=lesson-goals] [data-met]") > 0
-    });
-    assert_eq!(lab.count("[data-testid=try-command]"), 0, "the lesson says what to type");
+    lab.find("[data-testid=predict-option], [data-testid=lesson-goals] [data-met]").wait();
+    assert_eq!(lab.id("try-command").count(), 0, "the lesson says what to type");
     assert_eq!(lab.exec_api(r"printf '%0100d\n' $(seq 30)").0, 0);
-    lab.wait_until("the output", || {
-        lab.count("[data-testid=terminal-screen] .block:last-child pre .piece") > 0
-    });
+    lab.find("[data-testid=terminal-screen] .block:last-child pre .piece").wait();
     // The scrollbar is subtracted whether or not this browser draws one.
     let size = lab.await_promise(
         "document.fonts.ready.then(() => {
@@ -434,7 +431,7 @@ fn beside_a_kubernetes_lesson_the_terminal_has_100_columns_and_20_lines() {
     );
     let [columns, lines]: [f64; 2] = serde_json::from_value(size).expect("two numbers");
     assert!(columns >= 100.0 && lines >= 20.0, "{columns} columns, {lines} lines");
-    lab.click(INPUT);
+    lab.find(INPUT).click();
     lab.type_keys(TypingData::from("k ge") + Key::Tab);
     lab.wait_until("a completed verb", || input_text(&lab) == "k get ");
     lab.assert_clean();
@@ -445,7 +442,7 @@ fn beside_a_kubernetes_lesson_the_terminal_has_100_columns_and_20_lines() {
 fn every_printable_key_reaches_the_line() {
     let lab = LabPage::start();
     lab.open("?lesson=v1");
-    lab.wait_until("the goals", || lab.count("[data-testid=lesson-goals] li") > 0);
+    lab.find("[data-testid=lesson-goals] li").wait();
     user::focus_console(&lab);
     let line: String = ": #".chars().chain(' '..='~').collect();
     let before = user::console_blocks(&lab).len();

@@ -45,7 +45,7 @@ fn last_sent_message(lab: &LabPage) -> ToLab {
 
 /// Types a line and Enter, and returns the call id.
 fn exec(lab: &LabPage, line: &str) -> u64 {
-    lab.click(INPUT);
+    lab.find(INPUT).click();
     lab.type_keys(line);
     lab.type_keys(Key::Enter);
     match last_sent_message(lab) {
@@ -89,7 +89,7 @@ fn continuation_lines_and_stdin_appear_in_their_command_block(lab: &LabPage) {
     deliver_message(lab, &done_message(reader, 0));
     deliver_message(lab, &FromLab::Echo { call: password, is_on: false });
     deliver_message(lab, &output_message(password, "Password of root: "));
-    lab.wait_until("a hidden line", || lab.count("textarea.secret") == 1);
+    lab.wait_until("a hidden line", || lab.find("textarea.secret").count() == 1);
     // A line that was in plain sight gets no stand-in.
     let secret = exec(lab, "hello");
     deliver_message(lab, &FromLab::HiddenLine { call: secret, line: "hello".into() });
@@ -97,7 +97,7 @@ fn continuation_lines_and_stdin_appear_in_their_command_block(lab: &LabPage) {
     let tip = frame::Sentence::from("A second time, please.").into();
     deliver_message(lab, &FromLab::Hint { call: password, tip });
     deliver_message(lab, &done_message(password, 1));
-    lab.wait_until("a hint", || lab.count("[data-testid=teacher]:not([hidden])") == 1);
+    lab.wait_until("a hint", || lab.find("[data-testid=teacher]:not([hidden])").count() == 1);
     let lines: Vec<_> = console_blocks(lab).into_iter().map(|b| (b.line, b.output)).collect();
     let expected = [
         ("cat <<X", "done\n"),
@@ -105,12 +105,12 @@ fn continuation_lines_and_stdin_appear_in_their_command_block(lab: &LabPage) {
         ("etcdctl user add root", "Password of root: "),
     ];
     assert_eq!(lines, expected.map(|(line, output)| (line.to_owned(), output.to_owned())));
-    lab.click("[data-testid=switch-teacher]");
-    lab.wait_until("no hint", || lab.count("[data-testid=teacher]:not([hidden])") == 0);
+    lab.id("switch-teacher").click();
+    lab.find("[data-testid=teacher]:not([hidden])").wait_until_gone();
 }
 
 fn tab_completes_and_opens_a_keyboard_navigable_list(lab: &LabPage) {
-    lab.click(INPUT);
+    lab.find(INPUT).click();
     lab.type_keys("lab st");
     lab.type_keys(Key::Tab);
     let ToLab::Complete { call, line, cursor, .. } = last_sent_message(lab) else {
@@ -130,21 +130,21 @@ fn tab_completes_and_opens_a_keyboard_navigable_list(lab: &LabPage) {
     let completion = Completion { start: 4, candidates, more: false };
     deliver_message(lab, &FromLab::Completed { call, completion });
     let listed = "[data-testid=completions]:not([hidden]) [role=option]";
-    lab.wait_until("the hint", || lab.text(".completions .hint").contains("3 matches"));
-    assert_eq!((input_text(lab), lab.count(listed)), ("lab st".to_owned(), 0));
+    lab.wait_until("the hint", || lab.find(".completions .hint").text().contains("3 matches"));
+    assert_eq!((input_text(lab), lab.find(listed).count()), ("lab st".to_owned(), 0));
     lab.type_keys(Key::Tab);
-    lab.wait_until("a list", || lab.count(listed) == 3);
+    lab.wait_until("a list", || lab.find(listed).count() == 3);
     lab.type_keys(Key::Down + Key::Down);
     assert_eq!(input_text(lab), "lab status ");
-    let active = lab.attribute(INPUT, "aria-activedescendant").expect("an active option");
-    assert_eq!(lab.attribute(&format!("#{active}"), "aria-selected").as_deref(), Some("true"));
+    let active = lab.find(INPUT).attribute("aria-activedescendant").expect("an active option");
+    assert_eq!(lab.find(format!("#{active}")).attribute("aria-selected").as_deref(), Some("true"));
     lab.type_keys(Key::Escape);
-    lab.wait_until("no list", || lab.count(listed) == 0);
+    lab.find(listed).wait_until_gone();
     assert_eq!(input_text(lab), "lab st");
 }
 
 fn ctrl_d_on_an_empty_line_is_the_end_of_input(lab: &LabPage) {
-    lab.click(INPUT);
+    lab.find(INPUT).click();
     lab.press_chord(Key::Control, "d");
     assert_eq!(last_sent_message(lab), ToLab::EndOfInput { host: "client".into() });
 }

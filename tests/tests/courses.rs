@@ -1,5 +1,6 @@
 //! Browser tests of a teacher's own lessons: the preview, `?course=`, and the rules for untrusted ones.
 
+use etcd_lab_tests::locator::testid;
 use std::io::{Cursor, Write};
 
 use etcd_lab_tests::browser::{LabPage, dist_dir};
@@ -47,13 +48,6 @@ fn publish(files: &Files) -> MockHost {
     host
 }
 
-/// Waits for the element with this test id, and returns its selector.
-fn find(lab: &LabPage, testid: &str) -> String {
-    let css = format!("[data-testid={testid}]");
-    lab.wait_until(testid, || lab.count(&css) > 0);
-    css
-}
-
 fn drop_zip(lab: &LabPage, css: &str, bytes: &[u8]) {
     lab.eval(&format!(
         "const dataTransfer = new DataTransfer();
@@ -63,9 +57,9 @@ fn drop_zip(lab: &LabPage, css: &str, bytes: &[u8]) {
 }
 
 fn pass_first_step(lab: &LabPage) {
-    find(lab, "lesson-goals");
+    lab.id("lesson-goals").wait();
     enter_ok(lab, "etcdctl put name Alice");
-    lab.wait_until("the step to pass", || lab.count("[data-passed=true]") == 1);
+    lab.wait_until("the step to pass", || lab.find("[data-passed=true]").count() == 1);
 }
 
 /// The stored entries of all courses, or all the others.
@@ -88,7 +82,7 @@ fn dropped_lessons_are_checked_by_file_and_line_and_can_be_tried() {
     assert!(!lab.requested_files().iter().any(|name| name.contains("course")));
     let files = course("[a](javascript:ran=1)\n\n![b](https://example.org/b.png)");
     drop_zip(&lab, "header", &archive(&files));
-    let problems = lab.text(&find(&lab, "course-problems"));
+    let problems = lab.id("course-problems").text();
     for (part, reason) in [("javascript:", "the link"), ("b.png", "the image")] {
         assert!(
             problems.contains(&format!("v1/en.md:{}: {reason}", line_of(&files[2].1, part))),
@@ -101,7 +95,7 @@ fn dropped_lessons_are_checked_by_file_and_line_and_can_be_tried() {
         (archive(&[("v1/en.md", " ".repeat((20 << 20) + 1))]), "20 MB"),
     ] {
         drop_zip(&lab, "dialog.course", &bytes);
-        assert!(lab.text(&find(&lab, "course-error")).contains(reason), "{reason}");
+        assert!(lab.id("course-error").text().contains(reason), "{reason}");
     }
 
     // A single lesson needs no index. Its second step cannot be passed.
@@ -110,11 +104,11 @@ fn dropped_lessons_are_checked_by_file_and_line_and_can_be_tried() {
     let check = steps[2].lines().find(|line| line.starts_with("check")).unwrap();
     files[1].1 = MANIFEST.replacen(check, "check = 'key(never)'", 1);
     drop_zip(&lab, "dialog.course", &archive(&files[1..]));
-    lab.click(&find(&lab, "course-solve"));
+    lab.id("course-solve").click();
     let problem = "[data-testid=course-solved] li";
-    lab.wait_until("the solutions to run", || lab.count(problem) == 1);
+    lab.wait_until("the solutions to run", || lab.find(problem).count() == 1);
     let line = line_of(MANIFEST, "id = \"get\"");
-    let problem = lab.text(problem);
+    let problem = lab.find(problem).text();
     assert!(
         problem.starts_with(&format!(
             "My lessons/v1/lesson.toml:{line}: step get: the solution does not pass"
@@ -122,11 +116,11 @@ fn dropped_lessons_are_checked_by_file_and_line_and_can_be_tried() {
         "{problem}"
     );
 
-    lab.click(&find(&lab, "course-open"));
+    lab.id("course-open").click();
     pass_first_step(&lab);
     lab.reload();
-    lab.click(&find(&lab, "lesson-unfold"));
-    assert!(lab.text(&find(&lab, "lesson-text")).contains("Dropped."));
+    lab.id("lesson-unfold").click();
+    assert!(lab.id("lesson-text").text().contains("Dropped."));
     lab.assert_clean();
 }
 
@@ -141,24 +135,24 @@ fn a_linked_course_needs_consent_shows_its_origin_runs_no_script_and_has_its_own
 
     let query = format!("?course={}lessons/", host.url());
     lab.goto(&format!("{query}&lesson=v1"));
-    let accept = find(&lab, "course-accept");
+    let accept = testid("course-accept");
     assert!(host.site().sent.is_empty());
-    lab.click(&accept);
-    assert!(lab.text(&find(&lab, "lesson-text")).contains("<img src=x"));
+    lab.find(&accept).click();
+    assert!(lab.id("lesson-text").text().contains("<img src=x"));
     assert_eq!(lab.eval("return localStorage.getItem('etcd-lab.history')"), Value::Null);
     let width = "return document.querySelector('img[alt=ring][src^=\"data:\"]').naturalWidth";
     lab.wait_until("the image", || lab.eval(width) == 9);
     let link = lab.eval("const a = document.querySelector('.prose a'); a.dispatchEvent(new Event('pointerdown')); return a.search");
     assert!(link.as_str().unwrap().starts_with("?lesson=v1&course=http"), "{link}");
     pass_first_step(&lab);
-    lab.click(&find(&lab, "lesson-next"));
-    lab.wait_until("the next step", || lab.count("[data-step=get]") == 1);
+    crate::lessons::next_step(&lab);
+    lab.wait_until("the next step", || lab.find("[data-step=get]").count() == 1);
     lab.eval("window.confirm = (question) => { window.asked = question; return false }");
     enter_ok(&lab, "echo x > x.txt; lab download x.txt");
     assert!(lab.eval("return window.asked").to_string().contains("x.txt"));
     assert_eq!(lab.eval("return window.ran"), Value::Null);
     assert!(lab.eval("return etcdlab.link()").to_string().contains(&query[1..]));
-    assert_eq!(lab.text(&find(&lab, "course-origin")), format!("Course from {}", host.origin));
+    assert_eq!(lab.id("course-origin").text(), format!("Course from {}", host.origin));
     // The page itself still cannot reach that origin.
     assert!(
         lab.try_await_promise("fetch(args[0])", vec![json!(host.url() + "lessons.zip")]).is_err()
@@ -168,14 +162,14 @@ fn a_linked_course_needs_consent_shows_its_origin_runs_no_script_and_has_its_own
 
     host.site().is_down = true;
     lab.goto(&query);
-    lab.wait_until("the stored position", || lab.count("[data-step=get]") == 1);
-    assert!(lab.text(&find(&lab, "course-origin")).starts_with("Stored copy"));
+    lab.wait_until("the stored position", || lab.find("[data-step=get]").count() == 1);
+    assert!(lab.id("course-origin").text().starts_with("Stored copy"));
     lab.eval("window.confirm = () => true");
-    lab.click(&find(&lab, "course-forget"));
-    lab.wait_until("the plain lab", || lab.count(".course-bar") == 0);
+    lab.id("course-forget").click();
+    lab.find(".course-bar").wait_until_gone();
     assert_eq!(stored(&lab, true), json!([]));
     lab.goto(&query);
-    find(&lab, "course-accept");
+    lab.id("course-accept").wait();
 }
 
 #[test]
@@ -184,10 +178,10 @@ fn a_zip_file_opens_as_a_library_and_bad_addresses_are_explained() {
     let host = publish(&course("Linked."));
     let accept = |name: &str| {
         lab.goto(&format!("?course={}{name}", host.url()));
-        lab.click(&find(&lab, "course-accept"));
+        lab.id("course-accept").click();
     };
     let expect_error = |reason: &str| {
-        let error = lab.text(&find(&lab, "course-error"));
+        let error = lab.id("course-error").text();
         assert!(error.contains(reason), "{error}");
     };
     for (address, reason) in [("data:,x", "https://"), ("preview", "only in the browser")] {
@@ -203,7 +197,7 @@ fn a_zip_file_opens_as_a_library_and_bad_addresses_are_explained() {
     host.site().allows_any_origin = true;
     accept("lessons.zip");
     lab.wait_until("the course's only lesson", || {
-        lab.count("[data-testid=catalogue] .cards > li") == 1
+        lab.find("[data-testid=catalogue] .cards > li").count() == 1
     });
 }
 
@@ -213,8 +207,8 @@ fn every_dropped_file_is_read_or_named_and_puzzles_are_played() {
     let broken = puzzle.replacen("solution = [", "solution = [\"lab heartbeat m1\", ", 1);
     let lab = LabPage::start();
     lab.open("");
-    lab.click("[data-testid=teach-button]");
-    find(&lab, "course-button");
+    lab.id("teach-button").click();
+    lab.id("course-button").wait();
     let files = [
         ("Week 1/lesson.toml", MANIFEST.replace("id = \"v1\"\n", "")),
         ("Week 1/en.md", TEXT.into()),
@@ -224,16 +218,16 @@ fn every_dropped_file_is_read_or_named_and_puzzles_are_played() {
         ("Second try.toml", broken),
     ];
     drop_zip(&lab, "main", &archive(&files));
-    let problems = lab.text(&find(&lab, "course-problems"));
+    let problems = lab.id("course-problems").text();
     assert!(problems.starts_with("My lessons/Second try.toml: move 1, "), "{problems}");
-    assert!(lab.text("[data-testid=course-unread]").starts_with("My lessons/Week 2/DE.md: "));
-    assert_eq!(lab.count("[data-testid=course-open]"), 3);
+    assert!(lab.id("course-unread").text().starts_with("My lessons/Week 2/DE.md: "));
+    assert_eq!(lab.id("course-open").count(), 3);
 
     drop_zip(&lab, "dialog.course", &archive(&[("alone.toml", puzzle.into())]));
-    lab.wait_until("one puzzle", || lab.count("[data-testid=course-open]") == 1);
-    assert_eq!(lab.text("[data-testid=course-verdict]"), "No problems in the files");
-    lab.click("[data-testid=course-open]");
-    find(&lab, "board");
+    lab.wait_until("one puzzle", || lab.id("course-open").count() == 1);
+    assert_eq!(lab.id("course-verdict").text(), "No problems in the files");
+    lab.id("course-open").click();
+    lab.id("board").wait();
     lab.assert_clean();
 }
 
@@ -241,10 +235,10 @@ fn every_dropped_file_is_read_or_named_and_puzzles_are_played() {
 fn a_zip_of_results_anywhere_on_the_teach_page_opens_the_results() {
     let lab = LabPage::start();
     lab.open("");
-    lab.click("[data-testid=teach-button]");
-    find(&lab, "course-button");
+    lab.id("teach-button").click();
+    lab.id("course-button").wait();
     let result = include_str!("../stored/assignments/1583e09f/result.txt");
     drop_zip(&lab, "main", &archive(&[("a.txt", result.into())]));
-    lab.wait_until("a result", || lab.count("[data-testid=results][data-empty=false]") == 1);
-    assert_eq!(lab.count("dialog.course"), 0);
+    lab.wait_until("a result", || lab.find("[data-testid=results][data-empty=false]").count() == 1);
+    assert_eq!(lab.find("dialog.course").count(), 0);
 }

@@ -1,20 +1,14 @@
 //! The journey of a demonstration: from a session to a link, and from the link to a presentation.
 
+use etcd_lab_tests::locator::testid;
 use std::time::Duration;
 
 use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::user::{enter_ok, wait_for_leader, wait_for_new_leader};
 
-/// Waits for the element with this test id, and returns its selector.
-fn find(lab: &LabPage, testid: &str) -> String {
-    let css = format!("[data-testid={testid}]");
-    lab.wait_until(testid, || lab.count(&css) > 0);
-    css
-}
-
 /// The query and the fragment of the link in a field.
 fn read_link(lab: &LabPage, testid: &str) -> String {
-    let link = lab.eval(&format!("return document.querySelector('{}').value", find(lab, testid)));
+    let link = lab.eval(&format!("return document.querySelector('{}').value", testid(testid)));
     let link = link.as_str().expect("a link");
     link[link.find('?').expect("a query")..].into()
 }
@@ -34,7 +28,7 @@ pub(crate) fn advance_to(lab: &LabPage, step: &str) {
         if lab.state()["held"] == true {
             press_unless(lab, &format!("{css}, [data-step][data-passed=false]"));
         }
-        lab.count(&css) == 1 && lab.count("[data-testid=present-next]:enabled") == 1
+        lab.find(&css).count() == 1 && lab.find("[data-testid=present-next]:enabled").count() == 1
     });
     lab.wait_for("the step's beginning", |state| state["held"] == true);
 }
@@ -49,7 +43,7 @@ pub(crate) fn play(lab: &LabPage, step: &str) {
             // A second press before the verdict would play the step again.
             std::thread::sleep(Duration::from_secs(2));
         }
-        lab.count(&css) == 1
+        lab.find(&css).count() == 1
     });
     lab.wait_for("the step's end", |state| state["held"] == true);
 }
@@ -58,24 +52,25 @@ pub(crate) fn play(lab: &LabPage, step: &str) {
 fn a_session_becomes_a_link_that_plays_the_same_however_long_the_teacher_talks() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
-    lab.open("?seed=1&view=simple");
+    lab.open("?seed=1");
     let first = wait_for_leader(&lab);
     enter_ok(&lab, "etcdctl put colour red");
-    lab.click(&find(&lab, "share-button"));
-    lab.click(&find(&lab, "demonstration-make"));
-    lab.clear_and_type(&find(&lab, "demonstration-title"), "<b>Week *6*");
-    lab.click(&find(&lab, "kill-leader"));
+    lab.id("share-button").click();
+    lab.id("demonstration-make").click();
+    lab.id("demonstration-title").fill("<b>Week *6*");
+    lab.id("kill-leader").click();
     let second = wait_for_new_leader(&lab, &first);
 
     lab.reload();
-    lab.wait_until("both steps", || lab.count("[data-testid=demonstration-step]") == 2);
+    lab.wait_until("both steps", || lab.id("demonstration-step").count() == 2);
     assert!(
-        lab.text("[data-testid=demonstration] [data-testid=link-warning]")
+        lab.find("[data-testid=demonstration] [data-testid=link-warning]")
+            .text()
             .contains("this computer")
     );
     let link = read_link(&lab, "demonstration-link");
-    lab.click(&find(&lab, "demonstration-assign"));
-    lab.click(&find(&lab, "assign-v1"));
+    lab.id("demonstration-assign").click();
+    lab.id("assign-v1").click();
     let assignment = read_link(&lab, "assign-link");
     lab.assert_clean();
     // Only one browser is open at a time.
@@ -86,11 +81,11 @@ fn a_session_becomes_a_link_that_plays_the_same_however_long_the_teacher_talks()
         class.resize(1366, 768);
         class.open(&link.replace('#', "&present#"));
         play(&class, "s1");
-        assert!(class.text(".present-bar").contains("<b>Week *6*"));
+        assert!(class.find(".present-bar").text().contains("<b>Week *6*"));
         if is_talking {
             class.exec_api("etcdctl put question 1");
             std::thread::sleep(Duration::from_secs(2));
-            class.click(&find(&class, "lesson-script"));
+            class.id("lesson-script").click();
             advance_to(&class, "s2");
             class.reload();
         }
@@ -103,24 +98,24 @@ fn a_session_becomes_a_link_that_plays_the_same_however_long_the_teacher_talks()
 
     let learner = LabPage::start();
     learner.open(&assignment);
-    assert!(learner.text(&find(&learner, "assignment-item-1")).contains("<b>Week *6*"));
-    learner.click(&find(&learner, "assignment-open-2"));
-    learner.wait_until("the built-in lesson", || learner.count("[data-lesson=v1]") == 1);
+    assert!(learner.id("assignment-item-1").text().contains("<b>Week *6*"));
+    learner.id("assignment-open-2").click();
+    learner.wait_until("the built-in lesson", || learner.find("[data-lesson=v1]").count() == 1);
     learner.reload();
-    find(&learner, "assignment-bar");
+    learner.id("assignment-bar").wait();
     built_in_work_goes_to_the_labs_storage_and_the_links_does_not(&learner, &link);
     the_link_becomes_a_draft_again(&learner, &link);
     learner.goto(&link[..link.len() - 20]);
-    assert!(learner.text(&find(&learner, "course-error")).contains("cut off"));
+    assert!(learner.id("course-error").text().contains("cut off"));
 }
 
 /// The lesson v1 is open in the link's page.
 fn built_in_work_goes_to_the_labs_storage_and_the_links_does_not(lab: &LabPage, link: &str) {
     lab.exec_api("etcdctl put name Alice");
-    lab.wait_until("the passed step", || lab.count("[data-passed=true]") == 1);
+    lab.wait_until("the passed step", || lab.find("[data-passed=true]").count() == 1);
     lab.open(link);
     lab.exec_api("etcdctl put colour red");
-    lab.wait_until("the link's step", || lab.count("[data-step=s1][data-passed=true]") == 1);
+    lab.wait_until("the link's step", || lab.find("[data-step=s1][data-passed=true]").count() == 1);
 
     // Older versions stored everything for the link.
     lab.goto("manual/");
@@ -128,14 +123,14 @@ fn built_in_work_goes_to_the_labs_storage_and_the_links_does_not(lab: &LabPage, 
         "localStorage['etcd-lab.course link:old etcd-lab.lessons'] =
              'etcd-lab progress 1\\nstep v2 old alone\\nstep demo-1 s1 alone\\n'",
     );
-    lab.open("?seed=1&view=simple");
+    lab.open("?seed=1");
     let steps =
         lab.eval("return localStorage['etcd-lab.lessons'].match(/^step \\S+ \\S+/gm).sort()");
     assert_eq!(steps, serde_json::json!(["step v1 put", "step v2 old"]));
 }
 
 fn the_link_becomes_a_draft_again(lab: &LabPage, link: &str) {
-    lab.open(&format!("?draft&view=simple{}", &link[link.find('#').expect("a fragment")..]));
-    lab.wait_until("both steps", || lab.count("[data-testid=demonstration-step]") == 2);
+    lab.open(&format!("?draft{}", &link[link.find('#').expect("a fragment")..]));
+    lab.wait_until("both steps", || lab.id("demonstration-step").count() == 2);
     assert_eq!(read_link(lab, "demonstration-link"), link);
 }

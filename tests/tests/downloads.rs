@@ -21,7 +21,7 @@ fn a_broken_download_is_retried_and_keeps_the_typed_command_and_the_played_moves
     let console = host.site().find_file_name("console-", ".wasm");
     let lab = LabPage::from_url(&host.url());
     let retry = || {
-        lab.wait_until("the offer to retry", || lab.count(RETRY) == 1);
+        lab.wait_until("the offer to retry", || lab.find(RETRY).count() == 1);
         host.site().fault = None;
         retry_downloads(&lab);
     };
@@ -31,24 +31,24 @@ fn a_broken_download_is_retried_and_keeps_the_typed_command_and_the_played_moves
     lab.type_line("etcdctl put a b");
     retry();
     assert_eq!(wait_for_result(&lab, 0, "etcdctl put a b"), (0, "OK\n".into()));
-    assert_eq!(lab.count(RETRY), 0);
+    assert_eq!(lab.find(RETRY).count(), 0);
 
     host.site().fault = Some((console, Fault::Cut));
     lab.open("?puzzle=double-vote");
-    lab.wait_until("the offer to retry", || lab.count(RETRY) == 1);
+    lab.wait_until("the offer to retry", || lab.find(RETRY).count() == 1);
     for line in ["lab timeout m1", "lab timeout m3", "lab vote m1 m2", "lab vote m3 m2"] {
         crate::puzzles::click_move(&lab, line);
     }
-    lab.wait_until("a verdict without the shell", || lab.count("[data-verdict=won]") == 1);
+    lab.wait_until("a verdict without the shell", || lab.find("[data-verdict=won]").count() == 1);
     retry();
-    lab.wait_until("the downloads", || lab.count("#download-progress[hidden]") == 1);
-    assert_eq!((lab.count(RETRY), lab.count("[data-verdict=won]")), (0, 1));
+    lab.wait_until("the downloads", || lab.find("#download-progress[hidden]").count() == 1);
+    assert_eq!((lab.find(RETRY).count(), lab.find("[data-verdict=won]").count()), (0, 1));
 
     // The story starts a second conductor, and this host forbids caching.
     host.site().sent.clear();
     lab.open("?story=1");
-    lab.wait_until("the story", || lab.count("[data-testid=story][data-ready=true]") == 1);
-    let is_done = || lab.count("#download-progress[hidden]") == 1;
+    lab.wait_until("the story", || lab.find("[data-testid=story][data-ready=true]").count() == 1);
+    let is_done = || lab.find("#download-progress[hidden]").count() == 1;
     lab.wait_until("the downloads", is_done);
     let mut sent = host.site().sent.clone();
     sent.retain(|name| name.ends_with(".wasm"));
@@ -67,14 +67,14 @@ fn each_activity_begins_without_the_modules_that_follow() {
         let name = host.site().find_file_name(start, ".wasm");
         host.site().fault = Some((name, Fault::Cut));
     };
-    let wait_for = |css: &str| lab.wait_until(css, || lab.count(css) > 0);
+    let wait_for = |css: &str| lab.find(css).wait();
     withhold("later-");
     for (query, text) in [
         ("?story=1&language=de", "etcd ist eine Datenbank"),
         ("?puzzle=double-vote&language=en", "leaders"),
     ] {
         lab.goto(query);
-        lab.wait_until(text, || lab.text("#preview").contains(text));
+        lab.wait_until(text, || lab.find("#preview").text().contains(text));
     }
 
     withhold("console-");
@@ -86,13 +86,13 @@ fn each_activity_begins_without_the_modules_that_follow() {
         let is_above = "const box = id => document.getElementById(id).getBoundingClientRect();
             return box('download-problem').bottom <= box('app').top";
         assert_eq!(lab.eval(is_above), true, "the notice covers the page");
-        lab.click("[data-testid=story-next]");
+        lab.id("story-next").click();
         wait_for(&format!("[data-phase=after] [aria-label*='{outcome}']"));
     }
-    lab.click("[data-testid=story-take-over]");
+    lab.id("story-take-over").click();
     withhold("tools-");
     retry_downloads(&lab);
-    lab.wait_until("the replay", || lab.text("[data-testid=console-log]").contains("OK"));
+    lab.wait_until("the replay", || lab.id("console-log").text().contains("OK"));
     assert_eq!(enter_ok(&lab, "etcdctl get colour"), "colour\nyellow\n");
 
     lab.open("?lesson=r1");
@@ -105,8 +105,8 @@ fn each_activity_begins_without_the_modules_that_follow() {
     let awk = "etcdctl get a | awk 'NR == 2'";
     lab.type_line(awk);
     wait_for("#download-cancel:not([hidden])");
-    lab.click("#download-cancel");
-    lab.wait_until("the reason", || lab.text(".banner").contains("could not be downloaded"));
+    lab.find("#download-cancel").click();
+    lab.wait_until("the reason", || lab.find(".banner").text().contains("could not be downloaded"));
     host.site().fault = None;
     assert_eq!(enter_ok(&lab, awk), "b\n");
 }
@@ -130,7 +130,7 @@ fn a_lesson_fetches_the_next_ones_module_quietly_unless_the_browser_saves_data()
     host.site().fault = Some((kube, Fault::Cut));
     open();
     lab.wait_until("the request", is_asked);
-    assert_eq!(lab.count("#download-progress[hidden], #download-problem[hidden]"), 2);
+    assert_eq!(lab.find("#download-progress[hidden], #download-problem[hidden]").count(), 2);
 
     lab.run_in_every_document(
         "Object.defineProperty(navigator.connection, 'saveData', { value: true })",

@@ -13,7 +13,7 @@ const SAVE: &str = "[data-testid=editor-save]";
 fn open_editor(lab: &LabPage, line: &str) {
     focus_console(lab);
     lab.type_line(line);
-    lab.wait_until("the editor", || lab.count(OPEN) == 1 && has_focus(lab, TEXT));
+    lab.wait_until("the editor", || lab.find(OPEN).count() == 1 && has_focus(lab, TEXT));
 }
 
 /// Types keys, with `⎋` for Esc and `⏎` for Enter.
@@ -22,16 +22,13 @@ fn type_keys(lab: &LabPage, text: &str) {
 }
 
 fn wait_until_closed(lab: &LabPage) {
-    lab.wait_until("the prompt", || lab.count(OPEN) == 0 && lab.state()["busy"] == json!(false));
+    lab.wait_until("the prompt", || {
+        lab.find(OPEN).count() == 0 && lab.state()["busy"] == json!(false)
+    });
 }
 
 fn eval_on_field(lab: &LabPage, script: &str) -> Value {
     lab.eval(&format!("const field = document.querySelector('{TEXT}'); {script}"))
-}
-
-fn wait_for_text(lab: &LabPage, testid: &str, text: &str) {
-    let script = format!("return document.querySelector('[data-testid={testid}]').textContent");
-    lab.wait_until(text, || lab.eval(&script).as_str().is_some_and(|shown| shown.contains(text)));
 }
 
 fn read_file(lab: &LabPage, name: &str) -> String {
@@ -39,18 +36,18 @@ fn read_file(lab: &LabPage, name: &str) -> String {
 }
 
 fn has_passed(lab: &LabPage) -> bool {
-    lab.attribute("[data-lesson]", "data-passed").as_deref() == Some("true")
+    lab.find("[data-lesson]").attribute("data-passed").as_deref() == Some("true")
 }
 
 fn wait_for_step(lab: &LabPage, step: &str) {
     let css = format!("[data-step={step}] [data-testid=lesson-goals] li");
-    lab.wait_until(step, || lab.count(&css) > 0 && lab.state()["busy"] == json!(false));
+    lab.wait_until(step, || lab.find(&css).count() > 0 && lab.state()["busy"] == json!(false));
 }
 
 fn vi_and_nano_take_their_keys_and_write_real_files(lab: &LabPage) {
     enter_ok(lab, "printf 'one\\ntwo\\n' > f; echo 'set nu' > .vimrc");
     open_editor(lab, "vi +2 f");
-    wait_for_text(lab, "editor-screen", "  2 two");
+    lab.id("editor-screen").wait_for_text("  2 two");
     type_keys(lab, "A ");
     lab.call_cdp(
         "Input.imeSetComposition",
@@ -66,9 +63,9 @@ fn vi_and_nano_take_their_keys_and_write_real_files(lab: &LabPage) {
     // The keys reach the editor even after the focus has left it.
     eval_on_field(lab, "field.blur()");
     type_keys(lab, "⎋:q⏎");
-    wait_for_text(lab, "editor-status", "E37");
+    lab.id("editor-status").wait_for_text("E37");
     type_keys(lab, ":w⏎");
-    wait_for_text(lab, "editor-status", "\"f\" 3L, 17B written");
+    lab.id("editor-status").wait_for_text("\"f\" 3L, 17B written");
     let read = lab.await_promise("etcdlab.exec('cat f', {console: 1})", vec![]);
     assert_eq!(read["output"], json!("one\ntwo é\n  :q!\n"));
     assert_eq!(eval_on_field(lab, "return field.value"), read["output"]);
@@ -77,7 +74,7 @@ fn vi_and_nano_take_their_keys_and_write_real_files(lab: &LabPage) {
     assert!(has_focus(lab, "[data-testid=console-input]"));
 
     open_editor(lab, "nano f");
-    wait_for_text(lab, "editor-screen", "GNU nano");
+    lab.id("editor-screen").wait_for_text("GNU nano");
     lab.press_chord(Key::Alt, "w");
     type_keys(lab, "two⏎");
     lab.press_chord(Key::Control, "k");
@@ -89,11 +86,11 @@ fn vi_and_nano_take_their_keys_and_write_real_files(lab: &LabPage) {
     enter_ok(lab, "useradd guest; cp f /etc/f");
     open_editor(lab, "sudo -u guest vi /etc/f");
     type_keys(lab, "x:wq!⏎");
-    wait_for_text(lab, "editor-status", "E212");
-    lab.click(SAVE);
-    wait_for_text(lab, "editor-status", "E45");
+    lab.id("editor-status").wait_for_text("E212");
+    lab.find(SAVE).click();
+    lab.id("editor-status").wait_for_text("E45");
     assert_eq!(eval_on_field(lab, "return field.value"), json!("ne\n  :q!\n"));
-    lab.click("[data-testid=editor-close]");
+    lab.id("editor-close").click();
     wait_until_closed(lab);
     assert_eq!(read_file(lab, "/etc/f"), "one\n  :q!\n");
 }
@@ -102,7 +99,7 @@ fn a_program_can_fill_the_text_and_press_save(lab: &LabPage) {
     let set = |script: &str| drop(eval_on_field(lab, script));
     let ways: [(&str, &dyn Fn()); 4] = [
         // WebDriver's commands, on a file that does not exist yet.
-        ("dd typed", &|| lab.clear_and_type(TEXT, "dd typed")),
+        ("dd typed", &|| lab.find(TEXT).fill("dd typed")),
         ("silent", &|| set("field.value = 'silent'")),
         ("event\n", &|| set("field.value = 'event\\n'; field.dispatchEvent(new Event('input'))")),
         // Playwright's `fill`.
@@ -114,7 +111,7 @@ fn a_program_can_fill_the_text_and_press_save(lab: &LabPage) {
     for (text, fill) in ways {
         open_editor(lab, "vi f");
         fill();
-        lab.click(SAVE);
+        lab.find(SAVE).click();
         wait_until_closed(lab);
         assert_eq!(read_file(lab, "f"), text);
     }
@@ -123,11 +120,11 @@ fn a_program_can_fill_the_text_and_press_save(lab: &LabPage) {
     lab.exec_api("cat /dev/zero > ballast");
     open_editor(lab, "vi f");
     set("field.value = 'x'.repeat(100_000)");
-    lab.click(SAVE);
-    wait_for_text(lab, "editor", "could not be saved: No space left on device");
+    lab.find(SAVE).click();
+    lab.id("editor").wait_for_text("could not be saved: No space left on device");
     assert_eq!(eval_on_field(lab, "return field.value.length"), json!(100_000));
     set("field.value = 'ab'");
-    lab.click(SAVE);
+    lab.find(SAVE).click();
     wait_until_closed(lab);
     assert_eq!(read_file(lab, "f"), "ab");
 }
@@ -135,22 +132,20 @@ fn a_program_can_fill_the_text_and_press_save(lab: &LabPage) {
 fn the_plain_editor_saves_and_asks_before_it_discards_changes(lab: &LabPage) {
     enter_ok(lab, "printf 'one\\ntwo\\n' > f");
     open_editor(lab, "vi f");
-    lab.click("[data-testid=editor-plain]");
+    lab.id("editor-plain").click();
     type_keys(lab, "k");
-    lab.wait_until("a place", || {
-        lab.text("[data-testid=editor-place]") == "changed, line 1, column 2"
-    });
+    lab.wait_until("a place", || lab.id("editor-place").text() == "changed, line 1, column 2");
     type_keys(lab, "⎋");
-    lab.wait_until("a question", || lab.text(".editor .ask").contains("not saved"));
+    lab.wait_until("a question", || lab.find(".editor .ask").text().contains("not saved"));
     type_keys(lab, "⎋");
-    lab.wait_until("no question", || lab.text(".editor .ask").is_empty());
+    lab.wait_until("no question", || lab.find(".editor .ask").text().is_empty());
     lab.press_chord(Key::Control, "s");
     wait_until_closed(lab);
     assert!(has_focus(lab, "[data-testid=console-input]"));
     assert_eq!(read_file(lab, "f"), "kone\ntwo\n");
 
     open_editor(lab, "vi new");
-    lab.click("[data-testid=editor-plain]");
+    lab.id("editor-plain").click();
     type_keys(lab, "⎋");
     wait_until_closed(lab);
     assert_eq!(lab.exec_api("test -e new").0, 1);
@@ -166,10 +161,12 @@ fn the_restore_lesson_is_solved_with_the_keys_of_vi() {
     // The kubelet reacts while the editor is still open.
     lab.wait_until("the changed flag to pass", || has_passed(&lab));
     // The button moves when the explanation opens.
-    lab.wait_until("the explanation", || lab.count("[data-testid=lesson-explain]") == 0);
-    lab.click("[data-testid=lesson-next]");
-    lab.wait_until("the next step", || lab.count("[data-step=mount]") == 1 && !has_passed(&lab));
-    assert_eq!(lab.count(OPEN), 1);
+    lab.id("lesson-explain").wait_until_gone();
+    crate::lessons::next_step(&lab);
+    lab.wait_until("the next step", || {
+        lab.find("[data-step=mount]").count() == 1 && !has_passed(&lab)
+    });
+    assert_eq!(lab.find(OPEN).count(), 1);
     type_keys(&lab, "u/path: .var.lib.etcd$⏎A-restored⎋:wq⏎");
     lab.wait_until("the changed volume to pass", || has_passed(&lab));
     wait_until_closed(&lab);
@@ -191,7 +188,7 @@ fn a_touch_screen_gets_the_plain_editor_at_the_top_of_the_file() {
     wait_for_leader(&lab);
     lab.exec_api("seq 200 > f");
     open_editor(&lab, "vi f");
-    assert_eq!(lab.attribute(OPEN, "data-mode").as_deref(), Some("plain"));
+    assert_eq!(lab.find(OPEN).attribute("data-mode").as_deref(), Some("plain"));
     let place = "const box = field.getBoundingClientRect();
         return [field.scrollTop, field.selectionEnd, box.right <= 390, box.height > 400]";
     assert_eq!(eval_on_field(&lab, place), json!([0, 0, true, true]));
@@ -210,12 +207,12 @@ fn a_touch_screen_gets_the_plain_editor_at_the_top_of_the_file() {
 fn unsaved_text_survives_a_reload_but_not_a_discard(lab: &LabPage) {
     open_editor(lab, "vi notes");
     type_keys(lab, "isaved⎋:w⏎");
-    wait_for_text(lab, "editor-status", "written");
+    lab.id("editor-status").wait_for_text("written");
     type_keys(lab, "A and unsaved⎋");
     lab.reload();
-    wait_for_text(lab, "editor-screen", "saved and unsaved");
+    lab.id("editor-screen").wait_for_text("saved and unsaved");
     type_keys(lab, ":q⏎");
-    wait_for_text(lab, "editor-status", "E37");
+    lab.id("editor-status").wait_for_text("E37");
     type_keys(lab, ":q!⏎");
     wait_until_closed(lab);
     assert_eq!(read_file(lab, "notes"), "saved\n");

@@ -70,7 +70,7 @@ fn run_block(page: &LabPage, index: usize) -> String {
 fn blocks_share_one_cluster_that_loads_on_the_first_click_and_opens_in_the_full_lab() {
     let attributes = "data-profile=3.7 data-env=KEY=k data-setup='etcdctl put seed 1'";
     let Embedding { page, lab_host, .. } = &open_document(attributes, WATCH_AND_PUT);
-    assert_eq!(page.count("etcd-lab-block"), 2);
+    assert_eq!(page.find("etcd-lab-block").count(), 2);
     assert_eq!(lab_host.site().sent, ["embed.js"]);
     click(page, 0, "run");
     assert_eq!(run_block(page, 1), "OK\n");
@@ -150,7 +150,7 @@ fn blocks_that_appear_later_are_classified_like_those_of_a_runbook() {
         }}",
         json!(cases)
     ));
-    page.wait_until("buttons", || page.count("etcd-lab-block") > 0);
+    page.find("etcd-lab-block").wait();
     let runnable: Vec<&str> = cases.lines().filter(|case| case.starts_with("run")).collect();
     let titles =
         "return [...document.querySelectorAll('pre:has(+ etcd-lab-block)')].map((it) => it.title)";
@@ -260,10 +260,10 @@ fn an_answer_field_works_in_the_documented_frame() {
     connect(page);
     page.enter_frame(0);
     let field = "[data-testid=lesson-answer]";
-    page.wait_until("the field", || page.count(&format!("{field}:not([readonly])")) == 1);
-    page.click(field);
+    page.wait_until("the field", || page.find(format!("{field}:not([readonly])")).count() == 1);
+    page.find(field).click();
     page.type_line("12345");
-    page.wait_until("its command", || page.text("[data-testid=console-log]").contains("12345"));
+    page.wait_until("its command", || page.id("console-log").text().contains("12345"));
 }
 
 #[test]
@@ -297,7 +297,7 @@ fn the_script_tag_configures_the_cluster_and_selects_the_blocks() {
     let body = "<pre id=setup hidden>etcdctl put stock 42</pre>\
                 <main><pre>etcdctl get stock</pre></main><pre>etcdctl get outside</pre>";
     let Embedding { page, .. } = &open_document(attributes, body);
-    assert_eq!(page.count("etcd-lab-block"), 1);
+    assert_eq!(page.find("etcd-lab-block").count(), 1);
     wait_for_text(page, 0, "run", "Ausführen");
     click(page, 0, "run");
     wait_for_text(page, 0, "output", "stock\n42\n");

@@ -49,7 +49,7 @@ fn assert_healed(lab: &LabPage) {
         rows.len() == 3 && rows.iter().all(|row| row[3..7] == rows[0][3..7])
     });
     assert_eq!(lab.state()["violations"], json!([]));
-    assert!(lab.text("[data-testid=invariants]").starts_with("0 violations"));
+    assert!(lab.id("invariants").text().starts_with("0 violations"));
     lab.assert_clean();
 }
 
@@ -61,8 +61,8 @@ fn leader_failure_restart_and_partition_work_by_mouse() {
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
     assert_eq!(enter_ok(&lab, "etcdctl get name"), "name\nAlice\n");
 
-    lab.click(&member_selector(&first));
-    lab.click("[data-testid=act-kill]");
+    lab.find(member_selector(&first)).click();
+    lab.id("act-kill").click();
     wait_for_echo(&lab, &format!("lab kill {first}"));
     wait_for_status(&lab, &first, "stopped");
     let second = wait_for_new_leader(&lab, &first);
@@ -73,18 +73,18 @@ fn leader_failure_restart_and_partition_work_by_mouse() {
     let (status, output) = enter_line(&lab, &get);
     assert!(status == 1 && output.contains("Error: "), "a dead member answered: {output}");
 
-    lab.click("[data-testid=act-start]");
+    lab.id("act-start").click();
     wait_for_echo(&lab, &format!("lab start {first}"));
     enter_ok(&lab, "lab settle");
     lab.wait_for("equal commit indexes", has_equal_commits);
     assert_value(&lab, &[&first], "name", "Alice");
 
-    lab.click(&member_selector(&second));
-    lab.click("[data-testid=act-isolate]");
+    lab.find(member_selector(&second)).click();
+    lab.id("act-isolate").click();
     wait_for_echo(&lab, &isolate_command(&second));
     let third = wait_for_new_leader(&lab, &second);
     assert_only_the_majority_writes(&lab, &second, &third);
-    lab.click("[data-testid=heal-all]");
+    lab.id("heal-all").click();
     wait_for_echo(&lab, "lab heal");
     lab.type_keys(Key::Escape);
     assert_healed(&lab);
@@ -191,16 +191,16 @@ fn pressing_a_link_partitions_it_and_pressing_again_heals_it(lab: &LabPage) {
     lab.type_keys(Key::Enter);
     wait_for_echo(lab, "lab cut 'm1|m2'");
     let cut = "[data-testid=link][data-cut=true]";
-    lab.wait_until("both directions cut", || lab.count(cut) == 2);
+    lab.wait_until("both directions cut", || lab.find(cut).count() == 2);
     lab.type_keys(Key::Enter);
     wait_for_echo(lab, "lab heal");
-    lab.wait_until("no direction cut", || lab.count(cut) == 0);
-    lab.click("[data-testid=link][data-from=m1][data-to=m3]");
+    lab.find(cut).wait_until_gone();
+    lab.find("[data-testid=link][data-from=m1][data-to=m3]").click();
     wait_for_echo(lab, "lab cut 'm1|m3'");
-    lab.wait_until("both directions cut", || lab.count(cut) == 2);
-    lab.click("[data-testid=heal-all]");
+    lab.wait_until("both directions cut", || lab.find(cut).count() == 2);
+    lab.id("heal-all").click();
     wait_for_echo(lab, "lab heal");
-    lab.wait_until("no direction cut", || lab.count(cut) == 0);
+    lab.find(cut).wait_until_gone();
 }
 
 #[test]
@@ -258,7 +258,7 @@ fn invalid_url_parameters_are_reported_and_the_lab_still_runs() {
     let lab = LabPage::start();
     lab.open("?members=99&seed=x&profile=9&workers=many");
     wait_for_leader(&lab);
-    let banner = lab.text(".banner");
+    let banner = lab.find(".banner").text();
     for error_text in [
         "members=99 is not a number from 1 to 7; using 3.",
         "seed=x is not a whole number; using seed 1.",
@@ -270,8 +270,8 @@ fn invalid_url_parameters_are_reported_and_the_lab_still_runs() {
     let state = lab.state();
     assert_eq!(state["seed"], 1);
     assert_eq!(state["members"].as_array().map(Vec::len), Some(3));
-    lab.click(".banner .notice button");
-    lab.wait_until("one complaint less", || lab.count(".banner .notice") == 3);
+    lab.find(".banner .notice button").click();
+    lab.wait_until("one complaint less", || lab.find(".banner .notice").count() == 3);
     lab.assert_clean();
 }
 
@@ -307,9 +307,9 @@ fn a_browser_without_webassembly_or_workers_gets_a_readable_page() {
         let lab = LabPage::start();
         open_without_feature(&lab, &format!("delete globalThis.{missing};"));
         lab.wait_until("the message", || {
-            lab.text("#failure").contains("The lab cannot start here")
+            lab.find("#failure").text().contains("The lab cannot start here")
         });
-        let text = lab.text("#failure");
+        let text = lab.find("#failure").text();
         assert!(text.contains("WebAssembly") && text.contains("workers"), "{missing}: {text}");
         assert!(text.contains("Firefox") && text.contains("Safari"), "{missing}: {text}");
         assert!(lab.cross_origin_requests().is_empty());
@@ -320,9 +320,9 @@ fn a_browser_without_webassembly_or_workers_gets_a_readable_page() {
 fn an_old_browser_is_told_which_releases_the_lab_needs() {
     let lab = LabPage::start();
     open_without_feature(&lab, "CSS.supports = () => false;");
-    lab.wait_until("the notice", || lab.text("#old-browser").contains("Firefox 126"));
-    lab.click("#old-browser button");
-    assert_eq!(lab.count("#old-browser, #failure:not([hidden])"), 0);
+    lab.wait_until("the notice", || lab.find("#old-browser").text().contains("Firefox 126"));
+    lab.find("#old-browser button").click();
+    assert_eq!(lab.find("#old-browser, #failure:not([hidden])").count(), 0);
 
     // Imitate browsers that support only classic workers: they never read the `type` option.
     open_without_feature(
@@ -346,10 +346,12 @@ fn on_a_phone_nothing_is_wider_than_the_screen_and_the_console_can_be_used() {
         assert_eq!(widths[1], 390);
     };
     fits();
-    lab.click(&member_selector(&first));
+    lab.find(member_selector(&first)).click();
     for tab in ["side-log", "side-keys", "side-members", "side-events", "view-cluster"] {
-        lab.click(&format!("[data-testid={tab}]"));
-        lab.wait_until(tab, || lab.count(&format!("[data-testid={tab}][aria-pressed=true]")) == 1);
+        lab.id(tab).click();
+        lab.wait_until(tab, || {
+            lab.find(format!("[data-testid={tab}][aria-pressed=true]")).count() == 1
+        });
         fits();
     }
     for pane in ["Cluster", "Terminal"] {
@@ -359,9 +361,9 @@ fn on_a_phone_nothing_is_wider_than_the_screen_and_the_console_can_be_used() {
             json!(pane)
         ));
         let at = tab.as_i64().filter(|at| *at >= 0).unwrap_or_else(|| panic!("no tab {pane}")) + 1;
-        lab.click(&format!(".tabs button:nth-child({at})"));
+        lab.find(format!(".tabs button:nth-child({at})")).click();
         let current = format!(".tabs button:nth-child({at})[aria-current=page]");
-        lab.wait_until(pane, || lab.count(&current) == 1);
+        lab.wait_until(pane, || lab.find(&current).count() == 1);
         fits();
     }
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
@@ -380,17 +382,17 @@ fn measuring_throughput_in_the_tab_does_not_affect_the_session() {
     lab.open("");
     lab.act(json!({"kind": "run", "until_ms": 3000}));
     let before = (lab.state()["events"].clone(), lab.trace_hash());
-    lab.click("[data-testid=honest-button]");
-    let figure = || lab.text("[data-testid=puts-per-second]");
+    lab.id("honest-button").click();
+    let figure = || lab.id("puts-per-second").text();
     lab.wait_until("a panel that has not measured yet", || figure() == "not measured yet");
-    lab.click("[data-testid=measure]");
+    lab.id("measure").click();
     lab.wait_until("a figure", || figure().ends_with(" puts/s"));
     let figure = figure();
     let digits: String = figure.chars().filter(char::is_ascii_digit).collect();
     assert!(digits.parse::<u64>().expect("a number") > 100, "{figure}");
     println!("the honest panel says: {figure}");
     lab.type_keys(Key::Escape);
-    lab.wait_until("a closed panel", || lab.count("dialog[open]") == 0);
+    lab.find("dialog[open]").wait_until_gone();
     assert_eq!((lab.state()["events"].clone(), lab.trace_hash()), before);
     lab.assert_clean();
 }

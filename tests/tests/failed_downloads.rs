@@ -76,7 +76,7 @@ fn visit(lab: &LabPage, host: &MockHost, navigation: &str, script: &str) -> Valu
     let fault = host.site().fault.clone();
     if let Some((name, _)) = fault {
         let requests = || host.site().sent.iter().filter(|it| **it == name).count();
-        let is_offered = || lab.count("#download-problem:not([hidden])") == 1;
+        let is_offered = || lab.find("#download-problem:not([hidden])").count() == 1;
         lab.wait_until("the offer to retry", || requests() > 0 && is_offered());
         host.site().fault = None;
         host.site().sent.clear();
@@ -94,7 +94,7 @@ fn visit(lab: &LabPage, host: &MockHost, navigation: &str, script: &str) -> Valu
     let is_styled = "return [...document.querySelectorAll('link[rel=stylesheet]')]
         .every((link) => link.sheet?.cssRules.length > 0)";
     lab.wait_until("the styles", || lab.eval(is_styled) == true);
-    assert_eq!(lab.text(".banner").trim(), "");
+    assert_eq!(lab.find(".banner").text().trim(), "");
     outcome
 }
 

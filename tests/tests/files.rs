@@ -36,19 +36,19 @@ fn files_are_dropped_chosen_downloaded_and_replayed() {
     std::fs::create_dir(&saved).unwrap();
     lab.open("");
     wait_for_leader(&lab);
-    lab.wait_until(INPUT, || lab.count(INPUT) == 1);
+    lab.wait_until(INPUT, || lab.find(INPUT).count() == 1);
     lab.download_to(&saved);
     lab.exec_api("cd /tmp");
 
     let terminal = "[data-testid=terminal]";
     let files = json!([large, saved, file]);
     drag_files(&lab, terminal, &files, &["dragEnter", "dragOver"]);
-    assert_eq!(lab.attribute(terminal, "data-drop").unwrap(), "Drop to upload to client:/tmp");
+    assert_eq!(lab.find(terminal).attribute("data-drop").unwrap(), "Drop to upload to client:/tmp");
     drag_files(&lab, terminal, &files, &["drop"]);
     wait_for_output(&lab, "large is too large (1024 MiB). A machine holds at most 64 MiB");
     wait_for_output(&lab, "saved is a directory");
     wait_for_output(&lab, "Saved client:/tmp/a b (256 bytes)");
-    assert_eq!(lab.attribute(terminal, "data-drop"), None);
+    assert_eq!(lab.find(terminal).attribute("data-drop"), None);
 
     choose_file(&lab, INPUT, "chosen");
     wait_for_output(&lab, "Saved client:/tmp/file.txt");

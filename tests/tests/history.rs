@@ -8,19 +8,14 @@ fn version_selector(key: &str, revision: u32) -> String {
     format!("[data-testid=history-key][data-key='{key}'] [data-revision='{revision}']")
 }
 
-fn wait_for_text(lab: &LabPage, testid: &str, text: &str) {
-    let css = format!("[data-testid={testid}]");
-    lab.wait_until(text, || lab.count(&css) == 1 && lab.text(&css).contains(text));
-}
-
 #[test]
 fn it_shows_versions_and_watchers_and_follows_a_seek_into_a_new_branch() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
     wait_for_leader(&lab);
-    lab.click("[data-testid=side-history]");
-    wait_for_text(&lab, "history-notes", "No key has been written");
+    lab.id("side-history").click();
+    lab.id("history-notes").wait_for_text("No key has been written");
     lab.exec_api("etcdctl put a first; sleep 1");
     let before_ms = lab.state()["time_ms"].as_f64().unwrap() - 100.0;
     lab.exec_api("sleep 1; etcdctl put a second; etcdctl del a");
@@ -28,25 +23,24 @@ fn it_shows_versions_and_watchers_and_follows_a_seek_into_a_new_branch() {
         lab.exec_api(&format!("etcdctl --endpoints=127.0.0.1:{port} watch a &"));
     }
     let watchers = "[data-testid=history-watcher][data-reached='4']";
-    lab.wait_until("both members' watchers", || lab.count(watchers) == 2);
+    lab.wait_until("both members' watchers", || lab.find(watchers).count() == 2);
 
-    lab.click(&version_selector("a", 3));
-    wait_for_text(&lab, "history-value", "second");
-    let command = lab.text("[data-testid=history-command]");
+    lab.find(version_selector("a", 3)).click();
+    lab.id("history-value").wait_for_text("second");
+    let command = lab.id("history-command").text();
     assert_eq!(lab.exec_api(&command), (0, "a\nsecond\n".to_owned()));
     lab.type_keys(Key::Right);
-    wait_for_text(&lab, "history-details", "Tombstone");
+    lab.id("history-details").wait_for_text("Tombstone");
 
     lab.act(json!({"kind": "seek", "time_ms": before_ms}));
-    lab.wait_until("the past", || lab.count("[data-testid=history][data-revision='2']") == 1);
-    assert_eq!(
-        lab.count(&version_selector("a", 3)) + lab.count("[data-testid=history-watcher]"),
-        0
-    );
+    lab.wait_until("the past", || {
+        lab.find("[data-testid=history][data-revision='2']").count() == 1
+    });
+    assert_eq!(lab.find(version_selector("a", 3)).count() + lab.id("history-watcher").count(), 0);
     // Branch before playing, which would enter the recorded commands again.
     let branch = "Promise.all([etcdlab.exec('etcdctl put b other'), etcdlab.act({kind: 'play'})])";
     lab.await_promise(branch, vec![]);
-    lab.wait_until("the new branch", || lab.count(&version_selector("b", 3)) == 1);
+    lab.wait_until("the new branch", || lab.find(version_selector("b", 3)).count() == 1);
     lab.assert_clean();
 }
 
@@ -55,7 +49,7 @@ fn a_lesson_opens_it_with_a_prefix_and_every_tab_stays_in_sight() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?lesson=w5");
-    lab.wait_until("the tombstone", || lab.count(&version_selector("/stock/kiwis", 5)) == 1);
+    lab.wait_until("the tombstone", || lab.find(version_selector("/stock/kiwis", 5)).count() == 1);
     let prefix = lab.eval("return document.querySelector('[data-testid=history-prefix]').value");
     assert_eq!(prefix, json!("/stock/"));
     lab.open("?seed=1");

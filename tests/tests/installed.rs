@@ -88,9 +88,9 @@ fn assert_cluster_runs(url: &str) {
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
     assert_eq!(enter_ok(&lab, "etcdctl get name"), "name\nAlice\n");
     assert_eq!(enter_line(&lab, "echo '{\"a\":7}' | jq .a"), (0, "7\n".to_owned()));
-    lab.click("[data-testid=honest-button]");
+    lab.id("honest-button").click();
     let version = format!("etcd-lab {}", env!("CARGO_PKG_VERSION"));
-    lab.wait_until("the version", || lab.text("[data-testid=version]") == version);
+    lab.wait_until("the version", || lab.id("version").text() == version);
     lab.open("?scene=kubeadm");
     let (_, nodes) = lab.exec_api("kubectl get nodes");
     assert_eq!(nodes.matches(" Ready ").count(), 3, "{nodes}");

@@ -32,6 +32,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::locator::testid;
 use etcd_lab_tests::mock_host::MockHost;
 use etcd_lab_tests::program::{self, ExportedSite};
 use etcd_lab_tests::user::{choose_binary_file, focus_console};
@@ -39,7 +40,7 @@ use serde_json::{Value, json};
 use test_support::stored_file_beside;
 
 use crate::demonstrations::{advance_to, play};
-use crate::puzzles::{click_move, testid, wait_for};
+use crate::puzzles::click_move;
 use crate::stored::{local_storage_item, read_text};
 
 /// The address of the teacher's site in the recordings.
@@ -146,9 +147,9 @@ impl<'t> Journey<'t> {
             "follow" => lab.open(without_origin(&self.join_all(css, "it.value"))),
             "click" => {
                 lab.eval("window.confirm = () => true");
-                lab.click(css);
+                lab.find(css).click();
             }
-            "type" => lab.clear_and_type(css, &argument.replace("\\n", "\n")),
+            "type" => lab.find(css).fill(&argument.replace("\\n", "\n")),
             "choose" => {
                 let bytes =
                     fs::read(stored_file_beside(&self.file, argument)).expect("a recording");
@@ -173,9 +174,9 @@ impl<'t> Journey<'t> {
         let until = |holds: &dyn Fn() -> bool| lab.wait_until(line, holds);
         let ids = || object.split(' ').map(testid);
         match step.verb {
-            "see" => wait_for(lab, css),
-            "count" => until(&|| lab.count(css).to_string() == argument),
-            "has" => ids().for_each(|css| wait_for(lab, &css)),
+            "see" => lab.find(css).wait(),
+            "count" => until(&|| lab.find(css).count().to_string() == argument),
+            "has" => ids().for_each(|css| lab.find(&css).wait()),
             "shown" => ids().for_each(|css| {
                 until(&|| self.join_all(&css, "it.checkVisibility()").contains("true"));
             }),
@@ -251,7 +252,7 @@ impl<'t> Journey<'t> {
                  URL.createObjectURL = (blob) => { const url = create(blob); blobs.set(url, blob); return url };
              }",
         );
-        self.lab.click(css);
+        self.lab.find(css).click();
         self.lab.wait_until("a saved file", || self.lab.eval("return !!saved") == true);
         self.lab.await_promise("saved.text()", vec![]).as_str().expect("a text").into()
     }

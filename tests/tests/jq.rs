@@ -111,7 +111,7 @@ fn a_failed_module_fetch_is_reported_and_retried() {
     let line = "echo '{\"a\":1}' >> o; jq .a o";
     focus_console(&lab);
     lab.type_line(line);
-    lab.wait_until("the reason", || lab.text("#download-reason") == "(HTTP status 404)");
+    lab.wait_until("the reason", || lab.find("#download-reason").text() == "(HTTP status 404)");
     page.restore_missing();
     assert_eq!(wait_for_result(&lab, 0, line), (0, "1\n".into()));
     let log = lab.take_console_log();

@@ -29,8 +29,8 @@ fn row_selector(key: &str) -> String {
 }
 
 fn status_text(lab: &LabPage) -> String {
-    lab.wait_until("the panel", || lab.count("[data-testid=keys-status]") == 1);
-    lab.text("[data-testid=keys-status]")
+    lab.wait_until("the panel", || lab.id("keys-status").count() == 1);
+    lab.id("keys-status").text()
 }
 
 /// Stores sample keys, at revisions 2, 3 and so on.
@@ -55,51 +55,49 @@ fn stored_keys_appear_as_a_tree_as_a_sorted_list_and_in_detail() {
     lab.resize(1366, 768);
     lab.open("?seed=1");
     put_sample_keys(&lab);
-    lab.click("[data-testid=side-keys]");
+    lab.id("side-keys").click();
 
     let name = wait_for_row(&lab, "name", |_| true);
     assert_eq!(name, ["name", "2", "5", "2", "\u{2013}", "Bob"]);
-    let tooltip = lab.attribute("[data-testid=keys-tree]", "title").unwrap_or_default();
+    let tooltip = lab.id("keys-tree").attribute("title").unwrap_or_default();
     assert!(tooltip.contains("Keys are flat"), "{tooltip}");
     assert!(status_text(&lab).contains("6 keys in m"), "{}", status_text(&lab));
     assert!(status_text(&lab).contains(" (leader), revision 8"), "{}", status_text(&lab));
 
     let registry = wait_for_row(&lab, "/registry/", |_| true);
     assert!(registry[0].ends_with("/registry/") && registry[1] == "5 keys", "{registry:?}");
-    lab.click(&row_selector("/registry/"));
+    lab.find(row_selector("/registry/")).click();
     let nodes = wait_for_row(&lab, "/registry/minions/", |_| true);
     assert_eq!((nodes[0].as_str(), nodes[1].as_str()), ("\u{25b8} minions/", "1 key"));
     assert!(nodes[2].contains("nodes"), "{nodes:?}");
-    lab.click(&row_selector("/registry/masterleases/"));
+    lab.find(row_selector("/registry/masterleases/")).click();
     let leased = wait_for_row(&lab, "/registry/masterleases/10.0.0.1", |_| true);
     assert!(leased[4].starts_with("600 s \u{2026}"), "{leased:?}");
     assert_eq!(leased[1..4], ["7", "7", "1"]);
 
-    lab.click(&row_selector("/registry/masterleases/10.0.0.1"));
-    lab.wait_until("the details", || {
-        lab.text("[data-testid=key-detail]").contains("granted for 600 s")
-    });
+    lab.find(row_selector("/registry/masterleases/10.0.0.1")).click();
+    lab.wait_until("the details", || lab.id("key-detail").text().contains("granted for 600 s"));
     let (_, leases) = lab.exec_api("etcdctl lease list | tail -1");
-    let detail = lab.text("[data-testid=key-detail]");
+    let detail = lab.id("key-detail").text();
     assert!(detail.contains(leases.trim()), "{leases} is not in {detail}");
     lab.type_keys(Key::Escape);
 
-    lab.click("[data-testid=keys-sorted]");
+    lab.id("keys-sorted").click();
     let secret = wait_for_row(&lab, "/registry/secrets/default/s", |_| true);
     assert_eq!(secret[5], "k8s\\x00\\x0a\\x02v1");
     let keys: Vec<String> = rows(&lab).into_iter().map(|row| row.0).collect();
     let mut sorted = keys.clone();
     sorted.sort();
     assert_eq!((keys.len(), &keys), (6, &sorted));
-    lab.click("[data-testid=keys-prefix]");
+    lab.id("keys-prefix").click();
     lab.type_keys("/registry/pods/");
     wait_for_row(&lab, "/registry/pods/default/nginx", |cells| cells[0] == "\u{2026}default/nginx");
     lab.wait_until("only those", || rows(&lab).len() == 1);
     // The tree omits the prefix too, and opens the only directory.
-    lab.click("[data-testid=keys-tree]");
+    lab.id("keys-tree").click();
     wait_for_row(&lab, "/registry/pods/default/", |cells| cells[0] == "\u{25be} default/");
     wait_for_row(&lab, "/registry/pods/default/nginx", |cells| cells[0] == "nginx");
-    assert_eq!(lab.text("[data-testid=keys-grid] .head .lease"), "", "no key has a lease");
+    assert_eq!(lab.find("[data-testid=keys-grid] .head .lease").text(), "", "no key has a lease");
     lab.assert_clean();
 }
 
@@ -113,27 +111,27 @@ fn a_write_appears_automatically_and_flashes_once() {
     lab.type_keys(Key::Escape);
     lab.type_keys("y");
     wait_for_row(&lab, "a", |cells| cells[5] == "1");
-    let marked = |class: &str| lab.count(&format!("[data-testid=keys-grid] .{class}"));
+    let marked = |class: &str| lab.find(format!("[data-testid=keys-grid] .{class}")).count();
     assert_eq!(marked("written"), 0);
     lab.exec_api("etcdctl put b 3");
     wait_for_row(&lab, "b", |cells| cells[5] == "3" && cells[3] == "2");
     assert_eq!((marked("written"), marked("rewritten")), (1, 0));
-    assert_eq!(lab.attribute(&row_selector("a"), "class").as_deref(), Some("key-row active"));
+    assert_eq!(lab.find(row_selector("a")).attribute("class").as_deref(), Some("key-row active"));
     lab.exec_api("etcdctl put b 4");
     wait_for_row(&lab, "b", |cells| cells[5] == "4");
     assert_eq!((marked("written"), marked("rewritten")), (0, 1));
     // Delete a key while its details are open.
-    lab.click(&row_selector("b"));
-    lab.wait_until("the value", || lab.text("[data-testid=key-value]") == "4");
+    lab.find(row_selector("b")).click();
+    lab.wait_until("the value", || lab.id("key-value").text() == "4");
     lab.exec_api("etcdctl del b");
     lab.wait_until("the notice of the deletion", || {
-        lab.text("[data-testid=key-detail]").contains("has been deleted")
+        lab.id("key-detail").text().contains("has been deleted")
     });
-    lab.click("[data-testid=key-back]");
+    lab.id("key-back").click();
     lab.wait_until("it is gone", || rows(&lab).len() == 1);
     // Selecting a member switches to the member panel.
-    lab.click(&user::member_selector("m2"));
-    lab.wait_until("the member", || lab.count("[data-testid=act-stop]") == 1);
+    lab.find(&user::member_selector("m2")).click();
+    lab.wait_until("the member", || lab.id("act-stop").count() == 1);
 }
 
 #[test]
@@ -158,10 +156,8 @@ fn the_tree_is_navigable_by_keyboard() {
     lab.wait_until("minions", || active() == "/registry/minions/");
     wait_for_row(&lab, "/registry/minions/node01", |_| true);
     lab.type_keys(TypingData::from(Key::Down) + Key::Enter);
-    lab.wait_until("the details", || {
-        lab.text("[data-testid=key-detail]").contains("create revision")
-    });
-    assert_eq!(lab.text("[data-testid=key-name]"), "/registry/minions/node01");
+    lab.wait_until("the details", || lab.id("key-detail").text().contains("create revision"));
+    assert_eq!(lab.id("key-name").text(), "/registry/minions/node01");
     lab.type_keys(Key::Escape);
     lab.wait_until("the grid has the focus", || active() == "/registry/minions/node01");
     lab.type_keys(Key::Left);
@@ -205,14 +201,14 @@ fn with_20_000_keys_it_scrolls_and_renders_only_visible_rows() {
     lab.act(json!({"kind": "speed", "value": "max"}));
     lab.await_promise(&format!("({FILL_KEYS_SCRIPT})({KEY_COUNT})"), vec![]);
     lab.act(json!({"kind": "speed", "value": 1}));
-    lab.click("[data-testid=side-keys]");
+    lab.id("side-keys").click();
     lab.wait_until("all are counted", || status_text(&lab).starts_with("20000 keys"));
     // The only directory opens automatically.
     lab.wait_until("a part of the tree", || {
         lab.eval("return document.querySelector('[data-testid=keys-grid]').ariaRowCount")
             == json!("203")
     });
-    lab.click("[data-testid=keys-sorted]");
+    lab.id("keys-sorted").click();
     wait_for_row(&lab, "/k/00000", |_| true);
     let row_count = lab.await_promise(&format!("({SCROLL})(40)"), vec![]);
     assert!(row_count.as_u64().is_some_and(|count| count < 80), "{row_count} rows are drawn");

@@ -21,7 +21,9 @@ fn assert_outputs(lab: &LabPage, lines: &[(&str, i64, &str)]) {
 }
 
 fn wait_for_headline(lab: &LabPage, text: &str) {
-    lab.wait_until(text, || lab.text("[data-testid=headline] .headline-text").starts_with(text));
+    lab.wait_until(text, || {
+        lab.find("[data-testid=headline] .headline-text").text().starts_with(text)
+    });
 }
 
 /// Waits until a tile of the diagram, with its tooltip, contains the text.
@@ -39,7 +41,9 @@ fn course_notes_api_server_repair_and_backup_restore_work() {
     wait_for_headline(&lab, "The control plane is healthy");
     wait_for_tile_text(&lab, "kube-apiserver", "/etc/kubernetes/manifests/kube-apiserver.yaml");
     wait_for_tile_text(&lab, "data-dir", "/var/lib/etcd");
-    lab.wait_until("both workers", || lab.count("[data-testid=kube-node][data-tone=good]") == 2);
+    lab.wait_until("both workers", || {
+        lab.find("[data-testid=kube-node][data-tone=good]").count() == 2
+    });
     assert_eq!(
         lab.eval("return document.querySelector('[data-testid=kill-leader]').offsetWidth"),
         0
@@ -149,9 +153,7 @@ fn course_notes_api_server_repair_and_backup_restore_work() {
     );
     wait_for_headline(&lab, "The control plane is healthy");
     wait_for_tile_text(&lab, "data-dir", "/var/lib/etcd-restored");
-    lab.click("[data-testid=kube-node][data-machine=node02]");
-    lab.wait_until("node02's terminal", || {
-        lab.text("[data-testid=terminal]").contains("node02:~$")
-    });
+    lab.find("[data-testid=kube-node][data-machine=node02]").click();
+    lab.wait_until("node02's terminal", || lab.id("terminal").text().contains("node02:~$"));
     lab.assert_clean();
 }

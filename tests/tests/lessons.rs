@@ -15,7 +15,6 @@ use test_support::sample;
 
 const INPUT: &str = "[data-testid=console-input]";
 const GOALS: &str = "[data-testid=lesson-goals] li";
-const NEXT: &str = "[data-testid=lesson-next]";
 
 pub(crate) fn course() -> &'static lesson::Course {
     static COURSE: std::sync::OnceLock<lesson::Course> = std::sync::OnceLock::new();
@@ -54,14 +53,36 @@ fn lesson(id: &str) -> Lesson {
 /// Waits until the step and its goals are shown.
 pub(crate) fn wait_for_step(lab: &LabPage, step: &str) {
     let css = format!("[data-step={}]", json!(step));
-    lab.wait_until(&format!("step {step}"), || lab.count(&css) == 1);
+    lab.wait_until(&format!("step {step}"), || lab.find(&css).count() == 1);
     if step != "end" {
-        lab.wait_until(&format!("goals of {step}"), || lab.count(GOALS) > 0);
+        lab.wait_until(&format!("goals of {step}"), || lab.find(GOALS).count() > 0);
     }
 }
 
 pub(crate) fn has_passed(lab: &LabPage) -> bool {
-    lab.attribute("[data-lesson]", "data-passed").as_deref() == Some("true")
+    lab.find("[data-lesson]").attribute("data-passed").as_deref() == Some("true")
+}
+
+/// Presses the passed step's button until the next step begins.
+pub(crate) fn next_step(lab: &LabPage) {
+    let step = || lab.find("[data-lesson]").attribute("data-step");
+    let before = step();
+    lab.wait_until("the next step", || {
+        // In one go, so that no click reaches the next step.
+        let button = format!(
+            "[data-step={}] :is([data-testid=lesson-outcome], .lesson-onward)",
+            json!(before)
+        );
+        lab.find(button).eval("it?.click()");
+        step() != before
+    });
+}
+
+/// Starts the first lesson from the front page.
+pub(crate) fn begin_first_lesson(lab: &LabPage) {
+    lab.id("welcome-lessons").click();
+    lab.id("home-continue").click();
+    wait_for_step(lab, "put");
 }
 
 /// Presses the lesson's button through a walkthrough. No verdict shows before its end.
@@ -71,12 +92,12 @@ pub(crate) fn walk_to_verdict(lab: &LabPage) {
     let current = || lab.eval(number).as_u64().expect("a number");
     lab.wait_until("the walkthrough", || current() > 0);
     while current() > 0 {
-        assert_eq!(lab.count(".after, .options .right, .bet .why:not([hidden])"), 0);
+        assert_eq!(lab.find(".after, .options .right, .bet .why:not([hidden])").count(), 0);
         let before = current();
-        lab.click(".lesson-actions .player > .primary");
+        lab.find(".lesson-actions .player > .primary").click();
         lab.wait_until("the next picture", || [before + 1, 0].contains(&current()));
     }
-    assert_eq!(lab.count(".after"), 1);
+    assert_eq!(lab.find(".after").count(), 1);
 }
 
 /// Types a solution as a user would: waits for each command to finish, and feeds lines to commands
@@ -85,7 +106,7 @@ pub(crate) fn type_lines(lab: &LabPage, lines: &[String]) {
     for (at, line) in lines.iter().enumerate() {
         focus_console(lab);
         let before = console_blocks(lab).len();
-        let has_more = || lab.text("label.prompt").trim() == ">";
+        let has_more = || lab.find("label.prompt").text().trim() == ">";
         // The last line of a here-document extends the existing block.
         let goes_on = has_more();
         let key = match line.as_str() {
@@ -116,7 +137,7 @@ pub(crate) fn type_lines(lab: &LabPage, lines: &[String]) {
 }
 
 pub(crate) fn answer_quiz(lab: &LabPage, lesson: &Lesson) {
-    lab.wait_until("the questions", || lab.count(".predict") == lesson.quiz.len());
+    lab.wait_until("the questions", || lab.find(".predict").count() == lesson.quiz.len());
     for (at, question) in lesson.quiz.iter().enumerate() {
         let script = format!(
             "document.querySelectorAll('.predict')[{at}].querySelector('[data-option=\"{}\"]').click()",
@@ -125,8 +146,8 @@ pub(crate) fn answer_quiz(lab: &LabPage, lesson: &Lesson) {
         lab.eval(&script);
     }
     let all = format!("{0} of {0} right", lesson.quiz.len());
-    lab.wait_until("the quiz", || lab.text("[data-testid=quiz-result]").contains(&all));
-    assert!(!lab.text("[data-testid=lesson-debrief]").is_empty());
+    lab.wait_until("the quiz", || lab.id("quiz-result").text().contains(&all));
+    assert!(!lab.id("lesson-debrief").text().is_empty());
 }
 
 /// Whether the first line of this part of the lesson can be seen, above the input line.
@@ -150,31 +171,29 @@ pub(crate) fn stored_progress(lab: &LabPage) -> String {
 fn the_first_visit_offers_a_lesson_and_a_later_visit_resumes_it() {
     let lab = LabPage::start();
     lab.open("");
-    lab.wait_until("an invitation", || lab.count("[data-testid=invite]") == 1);
-    lab.click("[data-testid=invite]");
-    wait_for_step(&lab, "put");
+    begin_first_lesson(&lab);
     enter_ok(&lab, "etcdctl put name alice");
-    lab.wait_until("a reason", || lab.text(GOALS).contains("key name is alice, not Alice"));
+    lab.wait_until("a reason", || lab.find(GOALS).text().contains("key name is alice, not Alice"));
     enter_ok(&lab, "etcdctl put name Alice");
     lab.wait_until("the pass", || has_passed(&lab));
-    lab.click(NEXT);
+    next_step(&lab);
     wait_for_step(&lab, "get");
     // A new visit without URL parameters.
     lab.open("");
     wait_for_step(&lab, "get");
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n");
-    lab.click("[data-testid=lesson-leave]");
-    lab.wait_until("all lessons", || lab.count("[data-testid=catalogue] li") > 0);
-    assert!(lab.text("[data-testid=catalogue]").contains("of 5 steps"));
-    lab.click("[data-testid=lessons-close]");
-    lab.wait_until("the invitation to go on", || lab.count("[data-testid=invite]") == 1);
-    lab.click("[data-testid=invite-close]");
-    lab.wait_until("nothing", || lab.count("[data-testid=invite]") == 0);
+    lab.id("lesson-leave").click();
+    lab.find("[data-testid=catalogue] li").wait();
+    assert!(lab.id("catalogue").text().contains("of 5 steps"));
+    lab.id("playground-button").click();
+    lab.wait_until("the invitation to go on", || lab.id("invite").count() == 1);
+    lab.id("invite-close").click();
+    lab.id("invite").wait_until_gone();
     lab.open("");
     lab.wait_until("the lessons' index", || {
         lab.eval("return etcdlab.state().time_ms > 1500") == json!(true)
     });
-    assert_eq!(lab.count("[data-testid=invite]"), 0, "it was put away");
+    assert_eq!(lab.id("invite").count(), 0, "it was put away");
     lab.assert_clean();
 }
 
@@ -184,12 +203,12 @@ fn show_solution_runs_in_a_copy_and_skip_and_reset_work() {
     lab.open("?lesson=v1&step=again");
     wait_for_step(&lab, "again");
     enter_ok(&lab, "etcdctl put mine kept");
-    lab.click("[data-testid=lesson-show]");
+    lab.id("lesson-show").click();
     lab.wait_until("the solution in the copy", || {
         console_blocks(&lab).iter().any(|b| b.line == "etcdctl put name Bob" && b.status == Some(0))
     });
     lab.wait_until("the copy's pass", || has_passed(&lab));
-    lab.click("[data-testid=lesson-back]");
+    lab.id("lesson-back").click();
     lab.wait_until("the learner's session", || {
         console_blocks(&lab).iter().any(|b| b.line.contains("mine"))
     });
@@ -202,19 +221,19 @@ fn show_solution_runs_in_a_copy_and_skip_and_reset_work() {
     assert!(stored_progress(&lab).contains("step v1 again skipped"));
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Bob\n");
     assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only"), "kept\n");
-    lab.click("[data-testid=lesson-reset-step]");
+    lab.id("lesson-reset-step").click();
     lab.wait_until("a fresh console", || console_blocks(&lab).is_empty());
     wait_for_step(&lab, "value");
     assert_eq!(enter_ok(&lab, "etcdctl get mine"), "", "a fresh cluster");
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Bob\n");
-    lab.click(".more summary");
-    lab.click("[data-testid=lesson-reset]");
+
+    lab.id("lesson-reset").click();
     wait_for_step(&lab, "put");
     assert_eq!(enter_ok(&lab, "etcdctl get name"), "", "from the first step");
     lab.goto("?lesson=nothing");
-    let alert = "[data-testid=lesson] [role=alert]";
+    let alert = "[data-testid=library] [role=alert]";
     lab.wait_until("a refusal", || {
-        lab.count(alert) > 0 && lab.text(alert).contains("no lesson nothing")
+        lab.find(alert).count() > 0 && lab.find(alert).text().contains("no lesson nothing")
     });
     lab.assert_clean();
 }
@@ -224,28 +243,28 @@ fn the_playground_survives_a_lesson_and_a_lesson_survives_a_drill() {
     let lab = LabPage::start();
     lab.open("?seed=9");
     enter_ok(&lab, "etcdctl put toy here");
-    lab.click("[data-testid=lessons-button]");
-    lab.wait_until("the lessons", || lab.count("[data-testid=lesson-v1]") == 1);
-    lab.click("[data-testid=lesson-v1]");
+    lab.id("lessons-button").click();
+    lab.wait_until("the lessons", || lab.id("lesson-v1").count() == 1);
+    lab.id("lesson-v1").click();
     wait_for_step(&lab, "put");
     assert_eq!(enter_line(&lab, "etcdctl get toy"), (0, String::new()));
     enter_ok(&lab, "etcdctl put name Alice");
     lab.wait_until("the pass", || has_passed(&lab));
-    lab.click("[data-testid=drills-button]");
-    lab.click("[data-testid=drill-next]");
-    lab.wait_until("a drill", || lab.count("[data-testid=drill-goals] li") > 0);
-    assert_eq!(lab.count("[data-lesson]"), 0, "the drill takes the lesson's place");
+    lab.id("drills-button").click();
+    lab.id("drill-next").click();
+    lab.find("[data-testid=drill-goals] li").wait();
+    assert_eq!(lab.find("[data-lesson]").count(), 0, "the drill takes the lesson's place");
     // A command waits for the set-up, at whose end the terminal takes the focus.
     lab.exec_api("true");
     lab.type_keys(Key::Escape);
     lab.type_keys("n");
     let link = lab.eval("return etcdlab.link()");
     assert!(link.as_str().is_some_and(|link| link.contains("?drill=")), "{link}");
-    lab.click("[data-testid=drill-leave]");
+    lab.id("drill-leave").click();
     wait_for_step(&lab, "put");
     assert!(has_passed(&lab), "a key that was pressed in the drill was not for the lesson");
-    lab.click("[data-testid=lesson-leave]");
-    lab.click("[data-testid=lessons-close]");
+    lab.id("lesson-leave").click();
+    lab.id("playground-button").click();
     lab.wait_until("the playground", || {
         console_blocks(&lab).iter().any(|b| b.line.contains("toy here"))
     });
@@ -259,7 +278,7 @@ fn a_lesson_by_keyboard_alone() {
     let lesson = lesson("v1");
     lab.open("?seed=1");
     lab.type_keys(Key::Escape + "l");
-    lab.wait_until("the lessons", || lab.count("[data-testid=lesson-v1]") == 1);
+    lab.wait_until("the lessons", || lab.id("lesson-v1").count() == 1);
     tab_to(&lab, "[data-testid=lesson-v1]");
     lab.type_keys(Key::Enter);
     for step in &lesson.steps {
@@ -267,7 +286,7 @@ fn a_lesson_by_keyboard_alone() {
         if step.prediction.is_some() {
             tab_to(&lab, "[data-testid=predict-option]");
             lab.type_keys(Key::Enter);
-            lab.wait_until("the bet", || lab.count(".bet .chosen") == 1);
+            lab.wait_until("the bet", || lab.find(".bet .chosen").count() == 1);
         }
         tab_to(&lab, INPUT);
         for line in &step.solution {
@@ -275,11 +294,11 @@ fn a_lesson_by_keyboard_alone() {
         }
         lab.wait_until("the pass", || has_passed(&lab));
         lab.type_keys(Key::Escape);
-        if lab.count("[data-testid=lesson-explain]") > 0 {
+        if lab.id("lesson-explain").count() > 0 {
             lab.type_keys("n");
         }
-        lab.wait_until("the verdict", || lab.count(".after") == 1);
-        assert_eq!(step.prediction.is_some(), lab.count(".bet .why:not([hidden])") == 1);
+        lab.wait_until("the verdict", || lab.find(".after").count() == 1);
+        assert_eq!(step.prediction.is_some(), lab.find(".bet .why:not([hidden])").count() == 1);
         lab.type_keys("n");
     }
     wait_for_step(&lab, "end");
@@ -289,9 +308,11 @@ fn a_lesson_by_keyboard_alone() {
             &format!("[data-testid=quiz-option][data-option='{}']", question.correct_option),
         );
         lab.type_keys(Key::Enter);
-        lab.wait_until("why", || lab.count("[data-testid=quiz-why]:not([hidden])") == at + 1);
+        lab.wait_until("why", || {
+            lab.find("[data-testid=quiz-why]:not([hidden])").count() == at + 1
+        });
     }
-    lab.wait_until("the quiz", || lab.text("[data-testid=quiz-result]").contains("3 of 3 right"));
+    lab.wait_until("the quiz", || lab.id("quiz-result").text().contains("3 of 3 right"));
     lab.assert_clean();
 }
 
@@ -319,10 +340,13 @@ fn a_lesson_on_a_phone() {
         assert!(is_above_the_prompt(&lab, "lesson-text"), "the task of {}", step.id);
         type_lines(&lab, &step.solution);
         lab.wait_until("the pass", || has_passed(&lab));
-        lab.wait_until("the Next button", || lab.count(".primary[data-testid=onward-next]") == 1);
+        lab.wait_until("the verdict", || {
+            lab.id("onward-explain").eval("it?.click()");
+            lab.find(".onward .to-next").exists()
+        });
         let first = if step.prediction.is_some() { "predict-why" } else { "lesson-after" };
         assert!(is_above_the_prompt(&lab, first), "the explanation of {}", step.id);
-        lab.click("[data-testid=onward-next]");
+        lab.id("onward-next").click();
     }
     wait_for_step(&lab, "end");
     let height = "return document.querySelector('[data-testid=quiz-option]').offsetHeight";
@@ -335,23 +359,23 @@ fn a_lesson_on_a_phone() {
 fn one_button_on_a_phone_leads_from_the_bet_through_the_request_to_the_verdict() {
     let lab = LabPage::start();
     lab.resize(390, 844);
-    lab.open("?lesson=i1&step=follower&view=simple");
+    lab.open("?lesson=i1&step=follower");
     wait_for_step(&lab, "follower");
-    lab.click("[data-testid=predict-option][data-option='0']");
-    lab.click("[data-testid=lesson-terminal]");
+    lab.find("[data-testid=predict-option][data-option='0']").click();
+    lab.id("lesson-terminal").click();
     type_lines(&lab, &lesson("i1").steps[1].solution);
 
-    lab.click("[data-testid=onward-watch]");
+    lab.id("onward-watch").click();
     let followed = "[data-testid=inside][data-following=true][data-member=m2]";
-    lab.wait_until("the request on m2", || lab.count(followed) == 1);
+    lab.wait_until("the request on m2", || lab.find(followed).count() == 1);
     walk_to_verdict(&lab);
 
-    assert!(lab.text("[data-testid=predict-verdict]").contains("Not this time"));
+    assert!(lab.id("predict-verdict").text().contains("Not this time"));
 
-    lab.click(NEXT);
+    next_step(&lab);
     wait_for_step(&lab, "old");
-    assert_eq!(lab.attribute(".page", "data-pane").as_deref(), Some("lesson"));
-    lab.wait_until("the present", || lab.count("[data-following=true]") == 0);
+    assert_eq!(lab.find(".page").attribute("data-pane").as_deref(), Some("lesson"));
+    lab.find("[data-following=true]").wait_until_gone();
     lab.assert_clean();
 }
 
@@ -366,11 +390,9 @@ fn lessons_work_without_local_storage_and_show_a_warning() {
     wait_for_step(&lab, "put");
     enter_ok(&lab, "etcdctl put name Alice");
     lab.wait_until("the pass", || has_passed(&lab));
-    lab.click("[data-testid=lesson-leave]");
-    lab.wait_until("the catalogue", || {
-        lab.text("[data-testid=catalogue]").contains("1 of 5 steps")
-    });
-    assert!(lab.text(".keeping").contains("does not store data"));
+    lab.id("lesson-leave").click();
+    lab.wait_until("the catalogue", || lab.id("catalogue").text().contains("1 of 5 steps"));
+    assert!(lab.find(".keeping").text().contains("does not store data"));
     lab.assert_clean();
 }
 
@@ -378,23 +400,23 @@ fn lessons_work_without_local_storage_and_show_a_warning() {
 fn a_lesson_in_another_language() {
     let lab = LabPage::start();
     lab.open("?seed=1");
-    lab.wait_until("the languages", || lab.count("[data-testid=language] option") == 3);
+    lab.wait_until("the languages", || lab.find("[data-testid=language] option").count() == 3);
     lab.eval(
         "const select = document.querySelector('[data-testid=language]');
          select.value = 'de';
          select.dispatchEvent(new Event('change', {bubbles: true}));",
     );
-    lab.wait_until("German", || lab.count("html[lang=de]") == 1);
+    lab.wait_until("German", || lab.find("html[lang=de]").count() == 1);
     lab.open("?lesson=v1");
     wait_for_step(&lab, "put");
-    assert_eq!(lab.attribute(".lesson-name", "lang").as_deref(), Some("de"));
-    assert_eq!(lab.text(".lesson-name"), "Dein erster Key");
+    assert_eq!(lab.find(".lesson-name").attribute("lang").as_deref(), Some("de"));
+    assert_eq!(lab.find(".lesson-name").text(), "Dein erster Key");
     enter_ok(&lab, "etcdctl put name Alice");
     lab.wait_until("the pass", || has_passed(&lab));
     // Lessons have no translation into the pseudo-locale, so they fall back to English.
     lab.open("?language=en-XA&lesson=v3");
     wait_for_step(&lab, &lesson("v3").steps[0].id);
-    assert_eq!(lab.attribute(".lesson-name", "lang").as_deref(), Some("en"));
+    assert_eq!(lab.find(".lesson-name").attribute("lang").as_deref(), Some("en"));
     lab.assert_clean();
 }
 
@@ -403,19 +425,21 @@ fn a_prediction_precedes_the_goal_and_browser_back_returns_to_the_step() {
     let lab = LabPage::start();
     lab.open("?lesson=v1&step=get");
     wait_for_step(&lab, "get");
-    let example = lab.attribute("[data-testid=console-input]", "placeholder");
+    let example = lab.id("console-input").attribute("placeholder");
     assert_eq!(example.unwrap_or_default(), "", "an example of another step");
-    assert_eq!(lab.text(GOALS), "", "the goal would give the answer away");
-    lab.click("[data-testid=predict-option]");
-    lab.wait_until("the goal", || !lab.text(GOALS).is_empty());
+    assert_eq!(lab.find(GOALS).text(), "", "the goal would give the answer away");
+    lab.id("predict-option").click();
+    lab.wait_until("the goal", || !lab.find(GOALS).text().is_empty());
     let has_focus = "return document.activeElement !== document.body";
     lab.wait_until("what is to be read has the focus", || lab.eval(has_focus) == json!(true));
-    lab.click("[data-testid=lesson-skip]");
+    lab.id("lesson-skip").click();
     wait_for_step(&lab, "missing");
     lab.eval("history.back()");
     wait_for_step(&lab, "get");
-    lab.click("[data-testid=lesson-leave]");
-    lab.wait_until("all lessons", || lab.count("[data-testid=catalogue] .cards button") > 10);
+    lab.id("lesson-leave").click();
+    lab.wait_until("all lessons", || {
+        lab.find("[data-testid=catalogue] .cards button").count() > 10
+    });
     // Exactly one lesson is highlighted as next, and no button overflows the pane.
     let starts =
         "const edge = document.querySelector('.library-pane').getBoundingClientRect().right;
@@ -452,21 +476,21 @@ fn input_waits_for_the_set_up_and_reset_step_always_works() {
          history.pushState(null, '', '?lesson=v1&step=value');
          dispatchEvent(new PopStateEvent('popstate'))",
     );
-    lab.wait_until("the progress", || lab.count("[data-testid=setup] progress") == 1);
-    assert!(lab.text("[data-testid=setup]").contains("step 1 of 5"));
+    lab.wait_until("the progress", || lab.find(".lesson .setup progress").count() == 1);
+    assert!(lab.find(".lesson .setup").text().contains("step 1 of 5"));
     focus_console(&lab);
     lab.type_keys(TypingData::from("etcdctl get name") + Key::Enter);
-    lab.wait_until("the queue", || lab.count("[data-testid=setup-queue] li") == 1);
+    lab.wait_until("the queue", || lab.find("[data-testid=setup-queue] li").count() == 1);
     assert!(console_blocks(&lab).is_empty());
     lab.eval(
         "window.timer = setTimeout;
          window.setTimeout = (run, ms) => timer.call(window, run, ms === 1000 ? 1 : ms)",
     );
     let alert = "[data-testid=lesson] [role=alert]";
-    lab.wait_until("the error", || lab.text(alert).contains("no progress"));
+    lab.wait_until("the error", || lab.find(alert).text().contains("no progress"));
     lab.eval("window.setTimeout = timer; etcdlabBoot.spawnConductor = spawn");
     lab.wait_until("the waiting line", || console_blocks(&lab).len() == 1);
-    lab.click("[data-testid=lesson-reset-step]");
+    lab.id("lesson-reset-step").click();
     lab.wait_until("a fresh terminal", || console_blocks(&lab).is_empty());
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Bob\n");
     wait_for_step(&lab, "value");
@@ -486,16 +510,16 @@ fn the_explanation_waits_for_the_replay_and_the_next_step_starts_clean() {
         etcdlab.exec('etcdctl put name Alice');
     })";
     assert_eq!(lab.await_promise(at_the_pass, vec![]), json!([0, 1]), "the tick does not wait");
-    lab.wait_until("the replay", || lab.count(".page[data-replay] .player-steps li") > 1);
-    lab.wait_until("its end", || lab.count(".page[data-replay]") == 0);
-    assert_eq!(lab.count(".after"), 0, "the button waits for the learner");
-    lab.click("[data-testid=lesson-explain]");
-    lab.wait_until("the explanation", || lab.count(".after, .goals .met") == 2);
-    lab.click(&member_selector("m2"));
-    lab.wait_until("the selection", || lab.count("[data-testid=act-kill]") == 1);
-    lab.click(NEXT);
+    lab.wait_until("the replay", || lab.find("main:has(.in-replay) .player-steps li").count() > 1);
+    lab.find(".in-replay").wait_until_gone();
+    assert_eq!(lab.find(".after").count(), 0, "the button waits for the learner");
+    lab.id("lesson-explain").click();
+    lab.wait_until("the explanation", || lab.find(".after, .goals .met").count() == 2);
+    lab.find(member_selector("m2")).click();
+    lab.wait_until("the selection", || lab.id("act-kill").count() == 1);
+    next_step(&lab);
     wait_for_step(&lab, "get");
-    assert_eq!(lab.count("[data-testid=act-kill]"), 0, "the selection is cleared");
+    assert_eq!(lab.id("act-kill").count(), 0, "the selection is cleared");
     lab.assert_clean();
 }
 
@@ -509,7 +533,7 @@ fn a_reload_in_the_middle_of_d2_loses_nothing_and_the_step_follows_the_timeline(
     let before_ms = lab.state()["time_ms"].clone();
     enter_ok(&lab, &steps[1].solution[0]);
     lab.wait_until("the pass", || has_passed(&lab));
-    lab.click(NEXT);
+    next_step(&lab);
     wait_for_step(&lab, "restore");
     lab.act(json!({"kind": "hold"}));
     let hash = lab.trace_hash();

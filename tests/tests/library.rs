@@ -1,16 +1,8 @@
-//! Browser tests of the library: filters, search, and starting lessons, drills and scenes from it.
+//! Browser tests of the places: their addresses, filters and search, and starting activities from them.
 
 use etcd_lab_tests::browser::{Key, LabPage};
-use etcd_lab_tests::user::enter_ok;
+use etcd_lab_tests::user::{choose_file, enter_ok};
 use serde_json::json;
-
-fn is_shown(lab: &LabPage, testid: &str) -> bool {
-    lab.count(&format!("[data-testid={testid}]")) == 1
-}
-
-fn click(lab: &LabPage, testid: &str) {
-    lab.click(&format!("[data-testid={testid}]"));
-}
 
 fn eval_text(lab: &LabPage, expression: &str) -> String {
     lab.eval(&format!("return {expression}")).as_str().expect("a text").to_owned()
@@ -20,18 +12,19 @@ fn eval_text(lab: &LabPage, expression: &str) -> String {
 fn filters_and_search_find_lessons_drills_and_scenes() {
     let lab = LabPage::start();
     lab.open("");
-    click(&lab, "welcome-kubernetes");
+    lab.id("welcome-lessons").click();
+    lab.id("library-for-cka").click();
     lab.wait_until("the CKA lessons", || {
-        is_shown(&lab, "lesson-k1") && !is_shown(&lab, "lesson-r1")
+        lab.id("lesson-k1").exists() && !lab.id("lesson-r1").exists()
     });
     // The tracks are in the order of the audience's path, on which Kubernetes follows the first key.
-    let second = lab.attribute(".of-track + .of-track .card", "data-testid");
+    let second = lab.find(".of-track + .of-track .card").attribute("data-testid");
     assert_eq!(second.as_deref(), Some("lesson-k1"));
-    click(&lab, "teach-button");
+    lab.id("teach-button").click();
     lab.wait_until("the demonstrations", || {
-        is_shown(&lab, "lesson-c1") && !is_shown(&lab, "lesson-k1")
+        lab.id("lesson-c1").exists() && !lab.id("lesson-k1").exists()
     });
-    click(&lab, "library-search");
+    lab.id("library-search").click();
     for (query, found) in [
         ("kubectl", ["lesson-k2", "lesson-d2", "library-scene-kubeadm"]),
         ("snapshot restore", ["lesson-d1", "lesson-d2", "library-drill-snapshot-restore"]),
@@ -41,14 +34,15 @@ fn filters_and_search_find_lessons_drills_and_scenes() {
         lab.press_chord(Key::Control, "a");
         lab.type_keys(query);
         lab.wait_until(query, || {
-            found.iter().all(|id| is_shown(&lab, id)) && !is_shown(&lab, "lesson-v2")
+            found.iter().all(|id| lab.id(id).exists()) && !lab.id("lesson-v2").exists()
         });
     }
     lab.type_keys(" xyzzy");
-    lab.wait_until("no results", || lab.count(".card") == 0);
+    lab.find(".card").wait_until_gone();
     lab.resize(390, 844);
-    click(&lab, "library-lessons");
-    lab.wait_until("all lessons", || is_shown(&lab, "lesson-v1"));
+    lab.id("lessons-button").click();
+    lab.id("library-for-all").click();
+    lab.wait_until("all lessons", || lab.id("lesson-v1").exists());
     let overflow = "const pane = document.querySelector('.library-pane');
         return pane.scrollWidth - pane.clientWidth";
     assert_eq!(lab.eval(overflow), json!(0));
@@ -59,29 +53,72 @@ fn filters_and_search_find_lessons_drills_and_scenes() {
 fn the_library_keeps_the_running_lesson_and_the_address_and_title_follow() {
     let lab = LabPage::start();
     lab.open("?seed=1");
-    click(&lab, "lessons-button");
-    click(&lab, "library-path-basics");
-    lab.wait_until("the lesson", || {
-        lab.count("[data-lesson=v1] [data-testid=lesson-goals] li") > 0
-    });
-    let name = lab.text(".lesson-name");
+    lab.id("lessons-button").click();
+    lab.id("library-path-basics").click();
+    lab.find("[data-lesson=v1] [data-testid=lesson-goals] li").wait();
+    let name = lab.find(".lesson-name").text();
     lab.wait_until("its title", || eval_text(&lab, "document.title").starts_with(&name));
     enter_ok(&lab, "etcdctl put mine kept");
-    click(&lab, "lessons-button");
-    click(&lab, "library-drills");
-    click(&lab, "library-drill-put-value");
-    lab.wait_until("the drill", || lab.count("[data-drill=put-value]") == 1);
+    lab.id("drills-button").click();
+    lab.id("drill-choose").click();
+    lab.id("library-drill-put-value").click();
+    lab.wait_until("the drill", || lab.find("[data-drill=put-value]").count() == 1);
     assert!(eval_text(&lab, "location.search").starts_with("?drill=put-value&seed="));
-    click(&lab, "drill-all");
-    click(&lab, "library-resume");
-    lab.wait_until("the lesson again", || lab.count("[data-lesson=v1]") == 1);
-    assert_eq!(eval_text(&lab, "location.search"), "?lesson=v1&step=put&view=simple");
+    lab.id("lessons-button").click();
+    lab.id("library-resume").click();
+    lab.wait_until("the lesson again", || lab.find("[data-lesson=v1]").count() == 1);
+    assert_eq!(eval_text(&lab, "location.search"), "?lesson=v1&step=put");
     assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only"), "kept\n");
     lab.eval("window.confirm = () => true");
-    click(&lab, "lessons-button");
-    click(&lab, "library-scenes");
-    click(&lab, "library-scene-split-vote");
-    lab.wait_until("the scene", || is_shown(&lab, "scene") && !is_shown(&lab, "library"));
-    assert_eq!(eval_text(&lab, "location.search"), "?scene=split-vote&view=simple");
+    lab.id("door-button").click();
+    lab.id("scene-split-vote").click();
+    lab.wait_until("the scene", || lab.id("scene").exists() && !lab.id("library").exists());
+    assert_eq!(eval_text(&lab, "location.search"), "?scene=split-vote");
+    lab.assert_clean();
+}
+
+#[test]
+fn each_place_is_a_page_between_which_back_and_forward_move() {
+    let lab = LabPage::start();
+    lab.open("?seed=1");
+    enter_ok(&lab, "etcdctl put mine kept");
+    let pages = [
+        ("lessons-button", "?lessons", "Lessons"),
+        ("drills-button", "?practice", "Practise etcdctl"),
+        ("drill-incidents", "?practice=troubleshooting", "Incidents"),
+        ("drill-exams", "?practice=exams", "Mock exams"),
+        ("drill-puzzles", "?practice=puzzles", "Raft puzzles"),
+        ("teach-button", "?teach", "Demonstrations"),
+        ("assign-button", "?teach=assignments", "Assignments"),
+        ("results-button", "?teach=results", "Results"),
+    ];
+    let expect = |(_, address, heading): (&str, &str, &str)| {
+        lab.find(".library h2").wait_for_text(heading);
+        assert_eq!(eval_text(&lab, "location.search"), address);
+    };
+    for page in pages {
+        lab.id(page.0).click();
+        expect(page);
+    }
+    lab.reload();
+    expect(pages[7]);
+    for page in pages.into_iter().rev().skip(1) {
+        lab.eval("history.back()");
+        expect(page);
+    }
+    lab.eval("history.back()");
+    lab.id("library").wait_until_gone();
+    assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only"), "kept\n");
+
+    // A message is beside its control.
+    lab.eval("history.forward()");
+    choose_file(&lab, "[data-testid=progress-load]", "notes");
+    lab.id("progress-message").wait_for_text("not an etcd-lab progress file");
+
+    lab.id("teach-button").click();
+    lab.id("present-c1").click();
+    lab.find("[data-slide] [data-lesson=c1]").wait();
+    lab.eval("history.back()");
+    expect(pages[5]);
     lab.assert_clean();
 }

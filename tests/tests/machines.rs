@@ -33,7 +33,7 @@ sudo systemctl start --no-block etcd"
 /// Pastes text into the console, presses Enter, and waits for the last command to finish.
 fn paste(lab: &LabPage, text: &str) {
     let before = console_blocks(lab).len();
-    lab.click("[data-testid=console-input]");
+    lab.id("console-input").click();
     lab.await_promise(
         "(async (text) => {
             const data = new DataTransfer();
@@ -56,20 +56,20 @@ fn paste(lab: &LabPage, text: &str) {
 /// Switches to another machine's console and waits until it is shown.
 fn switch_console(lab: &LabPage, host: &str) {
     let button = format!("[data-testid=console-host][data-host={host}]");
-    lab.click(&button);
-    lab.wait_until(host, || lab.count(&format!("{button}[aria-pressed=true]")) == 1);
+    lab.find(&button).click();
+    lab.wait_until(host, || lab.find(format!("{button}[aria-pressed=true]")).count() == 1);
 }
 
 #[test]
 fn three_empty_machines_become_a_cluster_by_pasting() {
     let lab = LabPage::start();
     lab.open("?scene=scratch");
-    lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
-    assert_eq!(lab.text("[data-testid=headline] .headline-text"), "etcd is not running yet");
+    lab.wait_until("the machines", || lab.id("machine").count() == 4);
+    assert_eq!(lab.find("[data-testid=headline] .headline-text").text(), "etcd is not running yet");
     assert_eq!(lab.eval("return etcdlab.state().members.length"), json!(0));
     // Reach the first machine by ssh, and the others through their own consoles.
     enter_line(&lab, "ssh controller-0");
-    lab.wait_until("its prompt", || lab.text(".console-box").contains("controller-0:~$"));
+    lab.wait_until("its prompt", || lab.find(".console-box").text().contains("controller-0:~$"));
     paste(&lab, &install_script(0));
     for at in [1, 2] {
         switch_console(&lab, &format!("controller-{at}"));
@@ -93,10 +93,10 @@ fn three_empty_machines_become_a_cluster_by_pasting() {
 fn a_machine_has_more_than_one_console() {
     let lab = LabPage::start();
     lab.open("?scene=scratch");
-    lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
-    lab.click("[data-testid=machine][data-name=controller-1]");
+    lab.wait_until("the machines", || lab.id("machine").count() == 4);
+    lab.find("[data-testid=machine][data-name=controller-1]").click();
     enter_line(&lab, "echo here > where");
-    lab.click("[data-testid=console-more]");
+    lab.id("console-more").click();
     lab.wait_until("a new one", || console_blocks(&lab).is_empty());
     lab.type_keys("cat where; hostname" + Key::Enter);
     let text = "here\ncontroller-1\n";
@@ -114,28 +114,28 @@ fn a_machine_has_more_than_one_console() {
 fn a_scenes_long_script_is_folded_and_can_be_read(lab: &LabPage) {
     let height = "return document.querySelector('.block .command').offsetHeight";
     assert!(lab.eval(height).as_u64() < Some(50), "{} pixels", lab.eval(height));
-    assert!(lab.text("[data-testid=scene]").starts_with("TLS client certificates"));
-    lab.click("[data-testid=script] summary");
+    assert!(lab.id("scene").text().starts_with("TLS client certificates"));
+    lab.find("[data-testid=script] summary").click();
     lab.wait_until("the script", || {
-        lab.text(".block .typed").contains("cfssl gencert -initca ca.json")
+        lab.find(".block .typed").text().contains("cfssl gencert -initca ca.json")
     });
 }
 
 fn a_member_is_drawn_inside_its_machine_and_both_show_details(lab: &LabPage) {
     let leads = wait_for_leader(lab);
-    assert_eq!(lab.count("[data-testid=machine][data-name=controller-0]"), 1);
-    lab.click("[data-testid=side-members]");
-    let table_text = || lab.text("[data-testid=machine-table]");
+    assert_eq!(lab.find("[data-testid=machine][data-name=controller-0]").count(), 1);
+    lab.id("side-members").click();
+    let table_text = || lab.id("machine-table").text();
     lab.wait_until("all machines", || table_text().contains("10.240.0.5"));
-    user::dispatch_click(lab, &user::member_selector(&leads));
+    lab.find(&user::member_selector(&leads)).dispatch_click();
     lab.wait_until("its own alone", || !table_text().contains("10.240.0.5"));
     lab.wait_until("its service", || table_text().contains("etcd.service active (running)"));
     assert!(table_text().contains("10.240.0.10:2379"), "{}", table_text());
-    assert!(lab.text(".inspector").contains("https://10.240.0.10:2379"));
+    assert!(lab.find(".inspector").text().contains("https://10.240.0.10:2379"));
     // Clicking the machine outside its member opens the machine's console.
-    user::dispatch_click(lab, "[data-testid=machine][data-name=controller-0]");
+    lab.find("[data-testid=machine][data-name=controller-0]").dispatch_click();
     let selected_host = "[data-testid=console-host][data-host=controller-0][aria-pressed=true]";
-    lab.wait_until("its console", || lab.count(selected_host) == 1);
+    lab.wait_until("its console", || lab.find(selected_host).count() == 1);
 }
 
 /// The commands of a transcript, up to and including the one that contains `last`.
@@ -159,7 +159,7 @@ fn transcript_commands(transcript: &str, last: &str) -> Vec<String> {
 fn certificates_made_by_hand_secure_a_cluster_of_three() {
     let lab = LabPage::start();
     lab.open("?scene=scratch");
-    lab.wait_until("the machines", || lab.count("[data-testid=machine]") == 4);
+    lab.wait_until("the machines", || lab.id("machine").count() == 4);
     let notes = include_str!("../../crates/lab/lab/tests/course_notes/secure.trycmd");
     let mut list = String::new();
     for command in transcript_commands(notes, "ssh controller-0 sh members.sh") {
@@ -173,15 +173,15 @@ fn certificates_made_by_hand_secure_a_cluster_of_three() {
     wait_for_leader(&lab);
     let versions = "return etcdlab.state().members.map((member) => member.version)";
     assert_eq!(lab.eval(versions), json!(["3.3.9", "3.3.9", "3.3.9"]));
-    lab.wait_until("padlocks", || lab.count("[data-testid=stage] .lock.body") == 3);
-    assert_eq!(lab.count("[data-testid=stage] .lock.broken"), 0);
+    lab.wait_until("padlocks", || lab.find("[data-testid=stage] .lock.body").count() == 3);
+    assert_eq!(lab.find("[data-testid=stage] .lock.broken").count(), 0);
 }
 
 fn a_button_starts_a_member_as_its_machine_s_service(lab: &LabPage) {
-    lab.click("[data-testid=kill-leader]");
+    lab.id("kill-leader").click();
     let start = ".verbs:not(.always) button.primary";
-    lab.wait_until("a way to start it again", || lab.count(start) == 1);
-    lab.click(start);
+    lab.wait_until("a way to start it again", || lab.find(start).count() == 1);
+    lab.find(start).click();
     wait_for_leader(lab);
     let line = "ssh controller-0 systemctl start --no-block etcd";
     lab.wait_until("its command", || {

@@ -15,21 +15,21 @@ const RESULT: &str = "[data-testid=manual-results] a";
 
 /// Waits until the first result's address starts with `url`.
 fn search(lab: &LabPage, query: &str, url: &str) {
-    lab.clear_and_type(SEARCH, query);
+    lab.find(SEARCH).fill(query);
     let first = format!("return document.querySelector('{RESULT}')?.getAttribute('href')");
     lab.wait_until(url, || lab.eval(&first).as_str().is_some_and(|it| it.starts_with(url)));
 }
 
 fn search_and_open(lab: &LabPage, query: &str, url: &str) {
     search(lab, query, url);
-    lab.click(RESULT);
-    lab.wait_until("the section", || lab.count(":target") == 1);
+    lab.find(RESULT).click();
+    lab.wait_until("the section", || lab.find(":target").count() == 1);
 }
 
 /// Runs the page's examples in order, and returns their output.
 fn run_examples(lab: &LabPage) -> String {
-    let count = lab.count("pre.run");
-    lab.wait_until("a Run button for each example", || lab.count("etcd-lab-block") == count);
+    let count = lab.find("pre.run").count();
+    lab.wait_until("a Run button for each example", || lab.find("etcd-lab-block").count() == count);
     let mut outputs = String::new();
     for at in 0..count {
         let block = format!("document.querySelectorAll('etcd-lab-block')[{at}]");
@@ -42,7 +42,7 @@ fn run_examples(lab: &LabPage) -> String {
         let output = lab.eval(&format!("return {}.textContent", part("output")));
         let source = lab.eval(&format!("return {block}.previousElementSibling.textContent"));
         let expected = if source.to_string().contains("# fails") { "failed" } else { "done" };
-        assert_eq!(state(), expected, "{}: {output}", lab.text("h1"));
+        assert_eq!(state(), expected, "{}: {output}", lab.find("h1").text());
         outputs += output.as_str().unwrap_or_default();
     }
     outputs
@@ -55,13 +55,13 @@ fn help_and_tips_lead_into_the_manual_which_can_be_searched() {
     wait_for_leader(&lab);
     enter_line(&lab, "etcdctl get name --rev=100");
     let tip = "[data-testid=tip-manual][href]";
-    lab.wait_until("a tip", || lab.count(tip) == 1);
-    let section = lab.attribute(tip, "href").unwrap();
-    lab.click("[data-testid=help-button]");
-    lab.wait_until("the help", || lab.count("[data-testid=manual-link]") == 1);
-    lab.goto(&lab.attribute("[data-testid=manual-link]", "href").unwrap());
-    lab.click("nav a[href='lessons.html']");
-    lab.wait_until("the page", || lab.count("h1#writing-a-lesson") == 1);
+    lab.wait_until("a tip", || lab.find(tip).count() == 1);
+    let section = lab.find(tip).attribute("href").unwrap();
+    lab.id("help-button").click();
+    lab.wait_until("the help", || lab.id("manual-link").count() == 1);
+    lab.goto(&lab.id("manual-link").attribute("href").unwrap());
+    lab.find("nav a[href='lessons.html']").click();
+    lab.wait_until("the page", || lab.find("h1#writing-a-lesson").count() == 1);
     search_and_open(&lab, "url PARAMETERS", "reference.html#url-parameters");
     lab.goto("manual");
     for (query, start) in [
@@ -73,14 +73,14 @@ fn help_and_tips_lead_into_the_manual_which_can_be_searched() {
     }
     search_and_open(&lab, "<b> desc = etcdserver: no leader", "errors.html#no-leader");
     lab.goto(&section);
-    assert_eq!(lab.text(":target"), "required revision is a future revision");
+    assert_eq!(lab.find(":target").text(), "required revision is a future revision");
     lab.resize(390, 800);
     assert_eq!(lab.eval("return document.documentElement.scrollWidth <= innerWidth"), true);
     let top = format!("document.querySelector('{SEARCH}').getBoundingClientRect().top");
     assert_eq!(lab.eval(&format!("return scrollY > 500 && {top} >= 0")), true);
-    lab.click("[data-testid=manual-menu]");
-    lab.click("nav a[href='cli.html']");
-    lab.wait_until("highlighting", || lab.count(".language-console .keyword") > 0);
+    lab.id("manual-menu").click();
+    lab.find("nav a[href='cli.html']").click();
+    lab.find(".language-console .keyword").wait();
     let texts = lab.eval(
         "const code = document.querySelector('.language-console');
          const texts = [code.textContent];

@@ -5,16 +5,14 @@ use etcd_lab_tests::user::wait_for_leader;
 use serde_json::json;
 
 fn chart_value(lab: &LabPage, chart: &str, member: &str) -> Option<String> {
-    lab.attribute(&format!("[data-chart={chart}] [data-member={member}]"), "data-value")
+    lab.find(format!("[data-chart={chart}] [data-member={member}]")).attribute("data-value")
 }
 
 /// Seeks to the middle of a second and waits until the tab shows it.
 fn seek_to_second(lab: &LabPage, second: u64) {
     lab.act(json!({"kind": "seek", "time_ms": second * 1000 + 500}));
     let shown = format!("[data-testid=metrics][data-end-s='{second}']");
-    lab.wait_until("the scrape", || {
-        lab.count(&shown) == 1 && lab.count("[data-testid=chart]") == 6
-    });
+    lab.wait_until("the scrape", || lab.find(&shown).count() == 1 && lab.id("chart").count() == 6);
 }
 
 #[test]
@@ -30,20 +28,20 @@ fn the_tab_shows_the_members_own_metrics_and_alerts_and_is_rewound() {
     let healthy_s = lab.state()["time_ms"].as_f64().unwrap() as u64 / 1000 - 1;
     lab.act(json!({"kind": "kill", "member": "m2"}));
     lab.act(json!({"kind": "kill", "member": "m3"}));
-    lab.click("[data-testid=side-metrics]");
+    lab.id("side-metrics").click();
 
     let no_leader = "[data-testid=alert][data-name=etcdNoLeader][data-members=m1]";
     seek_to_second(&lab, healthy_s + 30);
-    assert_eq!(lab.attribute(no_leader, "data-state").unwrap(), "pending");
+    assert_eq!(lab.find(no_leader).attribute("data-state").unwrap(), "pending");
     assert_eq!(
         (chart_value(&lab, "has-leader", "m1").unwrap(), chart_value(&lab, "has-leader", "m2")),
         ("0".into(), None)
     );
     seek_to_second(&lab, healthy_s + 70);
-    assert_eq!(lab.attribute(no_leader, "data-state").unwrap(), "firing");
+    assert_eq!(lab.find(no_leader).attribute("data-state").unwrap(), "firing");
 
     seek_to_second(&lab, healthy_s);
-    assert_eq!(lab.count("[data-testid=alert]"), 0);
+    assert_eq!(lab.id("alert").count(), 0);
     for (chart, metric) in [
         ("has-leader", "etcd_server_has_leader"),
         ("leader-changes", "etcd_server_leader_changes_seen_total"),
@@ -53,7 +51,7 @@ fn the_tab_shows_the_members_own_metrics_and_alerts_and_is_rewound() {
         let line = format!("{metric} {}", chart_value(&lab, chart, "m1").unwrap());
         assert!(printed.lines().any(|printed| printed == line), "{line}");
     }
-    lab.click("[data-testid=alerts-all]");
-    lab.wait_until("all rules", || lab.count("[data-testid=alert]") == 15);
+    lab.id("alerts-all").click();
+    lab.wait_until("all rules", || lab.id("alert").count() == 15);
     lab.assert_clean();
 }

@@ -15,7 +15,9 @@ pub(crate) fn wait_for_service_worker(lab: &LabPage) {
 }
 
 fn until_offline_state(lab: &LabPage, state: &str) {
-    lab.wait_until(state, || lab.count(&format!("[data-testid=offline][data-state={state}]")) == 1);
+    lab.wait_until(state, || {
+        lab.find(format!("[data-testid=offline][data-state={state}]")).count() == 1
+    });
 }
 
 fn is_cached(lab: &LabPage, name: &str) -> bool {
@@ -60,12 +62,14 @@ fn after_one_visit_the_lab_works_offline_and_no_file_was_downloaded_twice() {
     restart_m2(&lab);
     lab.open("index.html?seed=5&language=de#anything");
     wait_for_leader(&lab);
-    assert_eq!(lab.attribute("html", "lang").as_deref(), Some("de"));
+    assert_eq!(lab.find("html").attribute("lang").as_deref(), Some("de"));
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
     lab.type_line("jq -n 1");
-    lab.wait_until("the reason in German", || lab.text(REASON).contains("nicht erreichbar"));
+    lab.wait_until("the reason in German", || lab.find(REASON).text().contains("nicht erreichbar"));
     lab.goto("?scene=kubeadm");
-    lab.wait_until("an explanation", || lab.text(REASON).contains("not stored for offline use"));
+    lab.wait_until("an explanation", || {
+        lab.find(REASON).text().contains("not stored for offline use")
+    });
 }
 
 #[test]
@@ -75,15 +79,15 @@ fn everything_is_downloaded_on_request_and_stays_available_across_an_upgrade() {
     let lab = LabPage::with_service_worker(&host.url());
     lab.open("");
     wait_for_service_worker(&lab);
-    lab.click("[data-testid=help-button]");
+    lab.id("help-button").click();
     until_offline_state(&lab, "partial");
     let jq = host.site().find_file_name("jq-", ".wasm");
     let whole = host.site().files.insert(jq.clone(), b"\0asm".to_vec().into()).unwrap();
-    lab.click(DOWNLOAD);
+    lab.find(DOWNLOAD).click();
     until_offline_state(&lab, "failed");
-    assert!(lab.text("[data-testid=offline-status]").contains("missing or damaged"));
+    assert!(lab.id("offline-status").text().contains("missing or damaged"));
     host.site().files.insert(jq.clone(), whole);
-    lab.click(DOWNLOAD);
+    lab.find(DOWNLOAD).click();
     until_offline_state(&lab, "complete");
 
     // A partly uploaded release does not replace the stored one.
@@ -93,7 +97,7 @@ fn everything_is_downloaded_on_request_and_stays_available_across_an_upgrade() {
     let module = host.site().files.remove(&kube).unwrap();
     lab.open("?seed=2");
     assert_eq!(boot_script_name(&lab), old_boot);
-    assert_eq!(lab.count(UPDATE_NOTICE), 0);
+    assert_eq!(lab.find(UPDATE_NOTICE).count(), 0);
 
     // The open tab keeps its files while the new release is stored.
     host.site().files.insert(kube.clone(), module);
@@ -103,20 +107,20 @@ fn everything_is_downloaded_on_request_and_stays_available_across_an_upgrade() {
         let page = lab.await_promise("caches.match('./').then((page) => page.text())", vec![]);
         page.as_str().is_some_and(|html| html.contains(&new_boot))
     });
-    lab.wait_until("the offer to reload", || lab.count(UPDATE_NOTICE) == 1);
+    lab.wait_until("the offer to reload", || lab.find(UPDATE_NOTICE).count() == 1);
     assert!(is_cached(&lab, &kube));
     host.site().is_down = true;
     wait_for_leader(&lab);
     restart_m2(&lab);
     assert_eq!(enter_ok(&lab, "jq -n 1"), "1\n");
 
-    lab.click("[data-testid=update-reload]");
+    lab.id("update-reload").click();
     lab.wait_until("the new release", || boot_script_name(&lab) == json!(new_boot));
     lab.wait_until("the old files to be deleted", || !is_cached(&lab, &jq));
     lab.goto("manual/errors.html");
     assert_eq!(lab.eval("return getComputedStyle(document.body).display"), json!("grid"));
     lab.open("?lesson=v1");
-    lab.wait_until("the lesson", || lab.count("[data-lesson=v1]") > 0);
+    lab.find("[data-lesson=v1]").wait();
     lab.open("?scene=kubeadm");
     assert!(lab.exec_api("kubectl version --client").1.starts_with("Client Version"));
 }
@@ -130,16 +134,18 @@ fn without_a_service_worker_an_open_tab_survives_an_upgrade_and_says_so() {
     lab.open("");
     wait_for_leader(&lab);
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
-    lab.click("[data-testid=help-button]");
+    lab.id("help-button").click();
     until_offline_state(&lab, "failed");
-    lab.click("dialog[open] .title-row button");
+    lab.find("dialog[open] .title-row button").click();
     host.site().upgrade();
     restart_m2(&lab);
-    lab.wait_until("the offer to reload", || lab.count(UPDATE_NOTICE) == 1);
+    lab.wait_until("the offer to reload", || lab.find(UPDATE_NOTICE).count() == 1);
     lab.type_line("etcdctl put n $(jq -n 1)");
-    lab.wait_until("the reason", || lab.text(REASON) == "(the site was updated; reload the page)");
+    lab.wait_until("the reason", || {
+        lab.find(REASON).text() == "(the site was updated; reload the page)"
+    });
     lab.eval("window.isOld = true");
-    lab.click("#download-retry");
+    lab.find("#download-retry").click();
     lab.wait_until("the reload", || lab.eval("return !window.isOld && !!window.etcdlab") == true);
     lab.await_promise("etcdlab.ready.then(() => true)", vec![]);
     assert_eq!(lab.exec_api("etcdctl get n"), (0, "n\n1\n".into()));
@@ -152,7 +158,7 @@ fn a_missing_slash_and_a_stale_page_are_repaired_and_a_sandbox_is_explained() {
     let lab = LabPage::from_url(&host.origin);
     let until_failure = |id: &str| {
         let shown = format!("#failure:not([hidden]) #{id}:not([hidden])");
-        lab.wait_until(id, || lab.count(&shown) == 1);
+        lab.wait_until(id, || lab.find(&shown).count() == 1);
     };
     // The browser caches index.html, but none of its files.
     let files = std::mem::take(&mut host.site().files);

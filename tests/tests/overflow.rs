@@ -6,7 +6,6 @@ use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use etcd_lab_tests::browser::{LabPage, in_parallel};
-use etcd_lab_tests::user::dispatch_click;
 use frame::Lesson;
 use serde_json::json;
 use test_support::sampler;
@@ -41,7 +40,9 @@ fn check_page(lab: &LabPage, languages: &mut [&str], place: &str, found: &mut BT
     for (at, language) in languages.iter().enumerate() {
         if at > 0 {
             select_language(lab, language);
-            lab.wait_until(language, || lab.count(&format!(".lesson-name[lang={language}]")) > 0);
+            lab.wait_until(language, || {
+                lab.find(format!(".lesson-name[lang={language}]")).count() > 0
+            });
         }
         for (width, height) in SIZES {
             lab.resize(width, height);
@@ -65,13 +66,13 @@ fn check_lesson(lab: &LabPage, translations: &[Lesson], found: &mut BTreeSet<Str
         check_page(lab, &mut languages, &format!("{} {step}", lesson.id), found);
         lab.eval("thaw()");
     };
-    lab.open(&format!("?lesson={}&language=en&view=simple", lesson.id));
+    lab.open(&format!("?lesson={}&language=en", lesson.id));
     for step in &lesson.steps {
         wait_for_step(lab, &step.id);
         if step.prediction.is_some() {
-            lab.click("[data-testid=predict-option]");
+            lab.id("predict-option").click();
         }
-        step.hints.iter().for_each(|_| dispatch_click(lab, "[data-testid=lesson-hint]"));
+        step.hints.iter().for_each(|_| lab.id("lesson-hint").dispatch_click());
         check(&step.id);
         type_lines(lab, &step.solution);
         lab.wait_until(&step.id, || has_passed(lab));
@@ -79,7 +80,7 @@ fn check_lesson(lab: &LabPage, translations: &[Lesson], found: &mut BTreeSet<Str
         if lab.eval(CLICK_EXPLAIN) == json!(true) {
             check(&step.id);
         }
-        lab.click("[data-testid=lesson-next]");
+        crate::lessons::next_step(lab);
     }
     wait_for_step(lab, "end");
     check("end");

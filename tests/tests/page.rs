@@ -139,7 +139,7 @@ fn the_page_loads_without_errors_or_third_party_requests() {
     lab.wait_until("a complete document", || {
         lab.eval("return document.readyState") == json!("complete")
     });
-    let meta = lab.attribute("meta[http-equiv=Content-Security-Policy]", "content");
+    let meta = lab.find("meta[http-equiv=Content-Security-Policy]").attribute("content");
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(words(&meta.expect("a policy in the page")), words(CSP));
     lab.wait_until("ui.wasm", || {
@@ -185,11 +185,11 @@ fn a_line_entered_while_paused_is_shown_as_waiting() {
     let lab = LabPage::start();
     lab.open("?seed=1");
     lab.act(json!({"kind": "hold"}));
-    lab.click("[data-testid=console-input]");
+    lab.id("console-input").click();
     lab.type_keys("etcdctl get name" + Key::Enter);
-    let state = || lab.text("[data-testid=console-state]");
+    let state = || lab.id("console-state").text();
     lab.wait_until("a word about it", || state().starts_with("Time is paused"));
-    lab.click("[data-testid=console-play]");
+    lab.id("console-play").click();
     lab.wait_until("its end", || state().is_empty());
     lab.assert_clean();
 }
@@ -203,9 +203,9 @@ fn a_line_entered_before_the_console_loads_is_shown_as_waiting() {
     lab.open("?seed=1");
     wait_for_leader(&lab);
     lab.act(json!({"kind": "hold"}));
-    lab.click("[data-testid=console-input]");
+    lab.id("console-input").click();
     lab.type_keys("etcdctl put name Alice" + Key::Enter);
-    let state = || lab.text("[data-testid=console-state]");
+    let state = || lab.id("console-state").text();
     lab.wait_until("a word about it", || state().starts_with("Loading"));
     pages.mark_finished(&module);
     lab.wait_until("what it waits for now", || state().starts_with("Time is paused"));
@@ -222,7 +222,7 @@ fn a_scene_shows_a_setup_notice_until_its_commands_finish() {
     let (server, pages) = serve_withholding(&dist, &module);
     let lab = LabPage::from_url(&server.url());
     lab.goto("?scene=kubeadm");
-    let headline = || lab.text("[data-testid=headline] .headline-text");
+    let headline = || lab.find("[data-testid=headline] .headline-text").text();
     lab.wait_until("a word about it", || headline().starts_with("Setting up"));
     pages.mark_finished(&module);
     lab.wait_until("a running cluster", || headline() == "The control plane is healthy");
@@ -261,18 +261,18 @@ fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
     lab.open("");
     wait_for_leader(&lab);
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
-    lab.click("[data-testid=cheats-button]");
+    lab.id("cheats-button").click();
     let problem = "#download-problem:not([hidden])";
-    lab.wait_until("a word about it", || lab.count(problem) == 1);
-    assert_eq!(lab.count("[data-testid=cheats-search]"), 0);
+    lab.wait_until("a word about it", || lab.find(problem).count() == 1);
+    assert_eq!(lab.id("cheats-search").count(), 0);
     page.restore_missing();
     // The dialog that was requested earlier opens once the module has loaded.
     lab.wait_until("the cheat sheet", || {
-        lab.count("dialog[open] [data-testid=cheats-search]") == 1
+        lab.find("dialog[open] [data-testid=cheats-search]").count() == 1
     });
     lab.open("");
-    lab.wait_until("all of it", || lab.count("[data-testid=event-log]") == 1);
-    assert_eq!(lab.count(problem), 0);
+    lab.wait_until("all of it", || lab.id("event-log").count() == 1);
+    assert_eq!(lab.find(problem).count(), 0);
 }
 
 #[test]

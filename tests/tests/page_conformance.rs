@@ -68,7 +68,7 @@ fn query_string(options: &SessionOptions) -> String {
 
 /// Types or pastes the lines one after another, without waiting for them to finish.
 fn enter_all(lab: &LabPage, lines: &[String]) {
-    lab.click("[data-testid=console-input]");
+    lab.id("console-input").click();
     lab.await_promise(
         "(async (lines) => {
             const field = document.querySelector('[data-testid=console-input]');

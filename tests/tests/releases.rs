@@ -1,55 +1,31 @@
-//! Tests which etcd release a visitor gets. A URL that names a release selects it, and a visitor
-//! who has not chosen one is offered the newest once.
+//! Tests which etcd release a visitor gets: the one in the URL, their own choice, or else the newest.
 
 use etcd_lab_tests::browser::LabPage;
-use etcd_lab_tests::user::{enter_ok, wait_for_leader};
-use frame::{PROFILES, RECOMMENDED_PROFILE};
+use etcd_lab_tests::user::enter_ok;
+use frame::{DEFAULT_PROFILE, PROFILES};
 
 #[test]
-fn the_newest_release_is_offered_until_the_visitor_chooses() {
-    assert_eq!(PROFILES.last(), Some(&RECOMMENDED_PROFILE));
+fn a_visitor_gets_the_newest_release_until_they_choose_another() {
+    assert_eq!(PROFILES.last(), Some(&DEFAULT_PROFILE));
     let lab = LabPage::start();
-    let offers = || lab.count("[data-testid=offer]");
-    lab.open("?seed=1");
-    assert_eq!(
-        (offers(), &lab.state()["profile"]),
-        (0, &"3.4".into()),
-        "a link means what it says"
-    );
-
-    lab.open("");
-    wait_for_leader(&lab);
-    lab.wait_until("an offer", || offers() == 1);
-    lab.click("[data-testid=offer-take]");
-    // The page reloads.
     let profile = || lab.eval("return window.etcdlab?.state()?.profile ?? null");
-    lab.wait_until("the newest release", || profile() == RECOMMENDED_PROFILE);
-    wait_for_leader(&lab);
-    assert!(
-        enter_ok(&lab, "etcdctl version").contains(&format!("API version: {RECOMMENDED_PROFILE}"))
-    );
-    assert_eq!(offers(), 0);
+    lab.open("?view=full");
+    assert!(enter_ok(&lab, "etcdutl version").contains(DEFAULT_PROFILE));
+    assert!(!lab.find(".notice").exists());
 
-    lab.open("");
-    assert_eq!(
-        (offers(), &lab.state()["profile"]),
-        (0, &RECOMMENDED_PROFILE.into()),
-        "it is remembered"
-    );
-    lab.open("?seed=1");
-    assert_eq!(lab.state()["profile"], "3.4", "and links mean the same as before");
+    lab.eval("window.confirm = () => true");
+    lab.id("door-button").click();
+    lab.id("door-v2-and-v3").click();
+    lab.wait_until("the other cluster", || profile() == "3.5");
+    assert_eq!(enter_ok(&lab, "ETCDCTL_API=2 etcdctl set a 1"), "1\n");
+    assert_eq!(enter_ok(&lab, "etcdctl put a 1"), "OK\n");
+
+    // The page reloads.
+    lab.id("profile").and(" [value='3.4']").click();
+    lab.wait_until("the chosen release", || profile() == "3.4");
+    for (query, expected) in [("", "3.4"), ("?seed=1", DEFAULT_PROFILE)] {
+        lab.open(query);
+        assert_eq!(profile(), expected, "{query}");
+    }
     lab.assert_clean();
-}
-
-#[test]
-fn a_declined_release_offer_is_not_repeated() {
-    let lab = LabPage::start();
-    lab.open("");
-    wait_for_leader(&lab);
-    lab.wait_until("an offer", || lab.count("[data-testid=offer]") == 1);
-    lab.click("[data-testid=offer-close]");
-    lab.wait_until("no offer", || lab.count("[data-testid=offer]") == 0);
-    lab.open("");
-    wait_for_leader(&lab);
-    assert_eq!((lab.count("[data-testid=offer]"), &lab.state()["profile"]), (0, &"3.4".into()));
 }

@@ -19,7 +19,7 @@ fn variant<'c>(course: &'c Course, dir: &str) -> &'c Lesson {
 }
 
 fn until_shown(lab: &LabPage, css: &str) {
-    lab.wait_until(css, || lab.count(css) > 0);
+    lab.find(css).wait();
 }
 
 /// Commands sent through the page API wait for a set-up or a replay to finish.
@@ -38,8 +38,8 @@ fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
         let lesson = variant(course, &format!("incidents/{id}"));
         lab.open(&format!("?incident={id}&seed={SEED}"));
         until_shown(&lab, "[data-testid=lesson-goals] [data-met=false]");
-        assert_eq!(lab.text("[data-testid=incident-alert]"), lesson.steps[0].title);
-        assert_eq!(lab.count("[data-testid=incident-debrief]"), 0);
+        assert_eq!(lab.id("incident-alert").text(), lesson.steps[0].title);
+        assert_eq!(lab.id("incident-debrief").count(), 0);
         let refusal = lab.try_await_promise("etcdlab.exec('lab why alarm')", vec![]);
         assert!(refusal.is_err_and(|text| text.contains("does not explain this task")));
         solve(&lab, lesson);
@@ -48,16 +48,14 @@ fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
                 lab.reload();
             }
             lab.wait_until(&format!("the timeline of {id}"), || {
-                lab.count("[data-testid=incident-timeline]") == 1
-                    && lab
-                        .text("[data-testid=incident-timeline]")
-                        .contains("The incident is resolved")
-                    && lab.text("[data-testid=incident-lost]").parse::<u64>().is_ok()
+                lab.id("incident-timeline").count() == 1
+                    && lab.id("incident-timeline").text().contains("The incident is resolved")
+                    && lab.id("incident-lost").text().parse::<u64>().is_ok()
             });
-            let source = lab.attribute("[data-testid=incident-source]", "href");
+            let source = lab.id("incident-source").attribute("href");
             assert_eq!(source.as_ref(), Some(&incident.source.url));
         }
-        lab.click("[data-testid=incident-more]");
+        lab.id("incident-more").click();
         until_shown(&lab, &format!("[data-finished=true] [data-testid=library-incident-{id}]"));
         lab.assert_clean();
     }
@@ -66,7 +64,7 @@ fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
 fn open_task(lab: &LabPage, exam: &str, at: usize, id: &str) {
     let button = format!("[data-testid=exam-task-{}]:enabled", at + 1);
     until_shown(lab, &button);
-    lab.click(&button);
+    lab.find(&button).click();
     until_shown(lab, &format!("[data-lesson='exam.{exam}.{SEED}.{id}']"));
 }
 
@@ -78,8 +76,8 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
     for exam in sample(&course.catalogue.exams, 100) {
         lab.open(&format!("?exam={}&seed={SEED}", exam.id));
         until_shown(&lab, "[data-testid=exam-start]");
-        assert_eq!(lab.count("[data-testid=lesson-text]"), 0, "the clock has not started");
-        lab.click("[data-testid=exam-start]");
+        assert_eq!(lab.id("lesson-text").count(), 0, "the clock has not started");
+        lab.id("exam-start").click();
         let mut expected = 0;
         let mut solved = Vec::new();
         let mut missed = Vec::new();
@@ -90,10 +88,13 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
                 continue;
             }
             open_task(&lab, &exam.id, at, &task.scenario.id);
-            assert_eq!(lab.count("[data-testid=lesson-hint], [data-testid=lesson-goals]"), 0);
+            assert_eq!(
+                lab.find("[data-testid=lesson-hint], [data-testid=lesson-goals]").count(),
+                0
+            );
             assert_eq!(lab.exec_api(&format!("echo {at} > /tmp/mine")).0, 0);
             solve(&lab, lesson);
-            lab.click("[data-testid=exam-flag]");
+            lab.id("exam-flag").click();
             expected += task.weight;
             solved.push((at, &task.scenario.id));
         }
@@ -115,12 +116,12 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
         ));
         lab.open(&format!("?exam={}&seed={SEED}", exam.id));
         until_shown(&lab, "dialog[open] [data-testid=exam-result]");
-        let score = lab.attribute("[data-testid=exam-result]", "data-score");
-        assert_eq!(score, Some(expected.to_string()), "{}", lab.text(".exam-results"));
+        let score = lab.id("exam-result").attribute("data-score");
+        assert_eq!(score, Some(expected.to_string()), "{}", lab.find(".exam-results").text());
         for (at, lesson) in missed {
             let row = format!("[data-testid=exam-result-{}][data-points='0']", at + 1);
             let goals = lesson.steps[0].goals.len();
-            lab.wait_until(&row, || lab.count(&format!("{row} [data-met=false]")) == goals);
+            lab.wait_until(&row, || lab.find(format!("{row} [data-met=false]")).count() == goals);
         }
         lab.assert_clean();
     }
@@ -144,10 +145,10 @@ fn an_exam_attempt_stored_by_aee4e1aa_continues_and_keeps_its_points() {
         open_task(&lab, "cka", at, id);
         assert_eq!(lab.exec_api("cat /tmp/mine"), (0, content.into()));
     }
-    assert_eq!(lab.count("[data-testid=exam-task-10][data-flagged=true]"), 1);
+    assert_eq!(lab.find("[data-testid=exam-task-10][data-flagged=true]").count(), 1);
     open_attempt_started_at("1");
     until_shown(&lab, "dialog[open] [data-testid=exam-result]");
-    assert_eq!(lab.attribute("[data-testid=exam-result]", "data-score"), Some("8".into()));
+    assert_eq!(lab.id("exam-result").attribute("data-score"), Some("8".into()));
     lab.assert_clean();
 }
 
@@ -157,15 +158,17 @@ fn the_library_names_an_unknown_incident_and_keeps_drills_to_a_topic() {
     lab.open("?incident=nothing");
     until_shown(&lab, "[data-testid=library-incident-quota]");
     assert!(
-        lab.text("[data-testid=library] [role=alert]").contains("There is no incident nothing")
+        lab.find("[data-testid=library] [role=alert]")
+            .text()
+            .contains("There is no incident nothing")
     );
-    lab.click("[data-testid=library-drills]");
+    lab.id("library-drills").click();
     until_shown(&lab, "[data-testid=library-topic-certificates]");
-    lab.click("[data-testid=library-topic-certificates]");
+    lab.id("library-topic-certificates").click();
     let of_topic = ":is([data-drill^=cert-], [data-drill^=tls-])";
     until_shown(&lab, of_topic);
-    let first = lab.attribute("[data-drill]", "data-drill").expect("a drill is running");
-    lab.click("[data-testid=drill-skip]");
+    let first = lab.find("[data-drill]").attribute("data-drill").expect("a drill is running");
+    lab.id("drill-skip").click();
     until_shown(&lab, &format!("{of_topic}:not([data-drill={first}])"));
     lab.assert_clean();
 }

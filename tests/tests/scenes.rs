@@ -27,7 +27,7 @@ fn a_scene_is_the_same_run_on_the_page_as_natively() {
     assert!(!all.is_empty(), "no scene has a script");
     for scene in sample(all, 14) {
         page.open(&format!("?scene={}", scene.name));
-        assert_eq!(page.count("[data-testid=console-log] li.block"), 1, "{}", scene.name);
+        assert_eq!(page.find("[data-testid=console-log] li.block").count(), 1, "{}", scene.name);
         page.act(json!({"kind": "run", "until_ms": UNTIL_MS}));
         assert_eq!(page.trace_hash(), native_hash(&scene), "{}", scene.name);
         page.assert_clean();
@@ -46,26 +46,27 @@ fn the_scene_picker_opens_other_clusters_and_restarts_them() {
     };
     page.open("?scene=moon");
     page.wait_until("the list", || {
-        page.text(".banner")
+        page.find(".banner")
+            .text()
             .contains("no scene moon. The scenes are: api-server, certificates, hard-way, ")
     });
     members(3);
-    page.click("[data-testid=door-button]");
-    page.clear_and_type("[data-testid=door-seed]", "12");
-    page.click("[data-testid=door-members] option[value='5']");
-    page.click("[data-testid=new-cluster]");
+    page.id("door-button").click();
+    page.id("door-seed").fill("12");
+    page.find("[data-testid=door-members] option[value='5']").click();
+    page.id("new-cluster").click();
     members(5);
     assert_eq!(address(), "?seed=12&members=5&profile=3.4");
-    page.click("[data-testid=door-button]");
-    page.click("[data-testid=scene-lost-quorum]");
-    page.wait_until("what it is about", || page.count("[data-testid=scene]") == 1);
+    page.id("door-button").click();
+    page.id("scene-lost-quorum").click();
+    page.wait_until("what it is about", || page.id("scene").count() == 1);
     members(3);
     assert_eq!(address(), "?scene=lost-quorum");
-    let down = || page.count("[data-testid=member][data-status=stopped]");
+    let down = || page.find("[data-testid=member][data-status=stopped]").count();
     page.wait_until("the scene", || down() == 2);
     page.exec_api("lab start m2");
     page.wait_until("a restarted member", || down() == 1);
-    page.click("[data-testid=scene-again]");
+    page.id("scene-again").click();
     page.wait_until("the scene again", || down() == 2);
     page.assert_clean();
 }

@@ -81,7 +81,9 @@ fn a_trap_on_a_machine_goes_back_to_before_its_command() {
     lab.open("?seed=4");
     enter_ok(&lab, "word=kept; etcdctl put key kept");
     assert!(lab.try_await_promise("etcdlab.exec('etcdctl del key; echo boom')", vec![]).is_err());
-    lab.wait_until("the notice", || lab.text("body").contains("back at the moment before it"));
-    assert!(lab.text("body").contains("etcdctl del key; echo boom"));
+    lab.wait_until("the notice", || {
+        lab.find("body").text().contains("back at the moment before it")
+    });
+    assert!(lab.find("body").text().contains("etcdctl del key; echo boom"));
     assert_eq!(enter_ok(&lab, "echo $word; etcdctl get key --print-value-only"), "kept\nkept\n");
 }

@@ -13,14 +13,15 @@ fn the_diagram_shows_a_put_exports_it_as_text_and_seeks_to_a_message() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1");
-    lab.click("[data-testid=side-sequence]");
+    lab.id("side-sequence").click();
     assert_eq!(lab.exec_api("etcdctl put '<b>&' 1").0, 0);
     lab.wait_until("the put", || {
-        lab.count(&message_selector("Put <b>&")) == 1 && lab.count(&message_selector("OK")) > 0
+        lab.find(message_selector("Put <b>&")).count() == 1
+            && lab.find(message_selector("OK")).count() > 0
     });
 
     lab.eval("const create = URL.createObjectURL; URL.createObjectURL = (blob) => create(window.saved = blob)");
-    lab.click("[data-testid=sequence-export]");
+    lab.id("sequence-export").click();
     lab.wait_until("the file", || lab.eval("return 'saved' in window") == true);
     // The page's security policy forbids the style sheet with the file's fonts.
     let exported = lab.await_promise(
@@ -30,12 +31,10 @@ fn the_diagram_shows_a_put_exports_it_as_text_and_seeks_to_a_message() {
     );
     assert!(exported.as_array().unwrap().contains(&json!("Put <b>&")), "{exported}");
 
-    let time_ms = lab.attribute(&message_selector("Put <b>&"), "data-time-ms");
-    lab.click(&message_selector("Put <b>&"));
-    lab.wait_until("the seek", || {
-        lab.attribute("[data-testid=sequence]", "data-end-ms") == time_ms
-    });
-    assert_eq!(lab.count(&message_selector("OK")), 0);
+    let time_ms = lab.find(message_selector("Put <b>&")).attribute("data-time-ms");
+    lab.find(message_selector("Put <b>&")).click();
+    lab.wait_until("the seek", || lab.id("sequence").attribute("data-end-ms") == time_ms);
+    assert_eq!(lab.find(message_selector("OK")).count(), 0);
     lab.assert_clean();
 }
 
@@ -48,20 +47,22 @@ fn a_run_of_the_experiment_opens_as_a_branch_with_the_same_election() {
     lab.act(json!({"kind": "hold"}));
     let hash = lab.trace_hash();
     let start_ms = lab.state()["time_ms"].as_f64().unwrap();
-    lab.click("[data-testid=side-sequence]");
-    lab.wait_until("the tab", || lab.count("[data-testid=elections-open]") == 1);
-    lab.click("[data-testid=elections-open]");
-    lab.wait_until("some runs", || lab.count("[data-testid=election]") >= 20);
+    lab.id("side-sequence").click();
+    lab.wait_until("the tab", || lab.id("elections-open").count() == 1);
+    lab.id("elections-open").click();
+    lab.wait_until("some runs", || lab.id("election").count() >= 20);
     lab.eval("document.querySelector('[data-state=running] [data-testid=elections-run]')?.click()");
-    lab.wait_until("the end", || lab.count("[data-testid=elections][data-state=ended]") == 1);
+    lab.wait_until("the end", || {
+        lab.find("[data-testid=elections][data-state=ended]").count() == 1
+    });
     assert_eq!(lab.trace_hash(), hash);
 
     lab.eval("document.querySelector('[data-testid=elections-plot]').focus()");
     lab.type_keys(Key::End);
     let slowest = "[data-testid=election][aria-selected=true]";
-    lab.wait_until("the slowest run", || lab.count(slowest) == 1);
-    let winner = lab.attribute(slowest, "data-leader").unwrap();
-    let took_ms: f64 = lab.attribute(slowest, "data-ms").unwrap().parse().unwrap();
+    lab.wait_until("the slowest run", || lab.find(slowest).count() == 1);
+    let winner = lab.find(slowest).attribute("data-leader").unwrap();
+    let took_ms: f64 = lab.find(slowest).attribute("data-ms").unwrap().parse().unwrap();
     lab.type_keys(Key::Enter);
     lab.wait_for("the branch", |state| state["time_ms"].as_f64() > Some(start_ms + took_ms));
     assert_eq!(wait_for_leader(&lab), winner);
@@ -79,12 +80,12 @@ fn the_experiment_explains_why_it_cannot_run_without_a_spare_member() {
     lab.open("?seed=1");
     wait_for_leader(&lab);
     lab.exec_api("lab kill m3; sleep 1");
-    lab.wait_until("the gauge", || lab.text("[data-testid=quorum]").contains("2 of 3"));
-    lab.click("[data-testid=side-sequence]");
-    lab.wait_until("the tab", || lab.count("[data-testid=elections-open]") == 1);
-    lab.click("[data-testid=elections-open]");
+    lab.wait_until("the gauge", || lab.id("quorum").text().contains("2 of 3"));
+    lab.id("side-sequence").click();
+    lab.wait_until("the tab", || lab.id("elections-open").count() == 1);
+    lab.id("elections-open").click();
     lab.wait_until("the reason", || {
-        lab.text("[data-testid=elections-refusal]").contains("Start the stopped members")
+        lab.id("elections-refusal").text().contains("Start the stopped members")
     });
-    assert_eq!(lab.count("[data-testid=elections]"), 0);
+    assert_eq!(lab.id("elections").count(), 0);
 }

@@ -18,13 +18,15 @@ fn console_lines(lab: &LabPage) -> Vec<String> {
 }
 
 fn wait_for_notice(lab: &LabPage, words: &str) {
-    lab.wait_until(words, || lab.count(NOTICE) == 1 && lab.text(NOTICE).contains(words));
+    lab.wait_until(words, || {
+        lab.find(NOTICE).count() == 1 && lab.find(NOTICE).text().contains(words)
+    });
 }
 
 /// Clicks a download button of the Share dialog and returns the file's text.
 fn download(lab: &LabPage, testid: &str) -> String {
     lab.eval("URL.createObjectURL = (blob) => { window.saved = blob; throw new Error(); }");
-    lab.click(&format!("[data-testid={testid}]"));
+    lab.id(testid).click();
     lab.await_promise("window.saved.text()", vec![]).as_str().expect("a text").to_owned()
 }
 
@@ -56,7 +58,7 @@ fn a_link_gives_the_same_hash_natively_with_workers_and_without() {
         assert_eq!((lab.trace_hash(), &lab.state()["held"]), (hash.clone(), &json!(true)));
         let plain = lab.eval("return etcdlab.link()").to_string();
         assert_eq!(plain.contains("workers=0"), address.contains("workers=0"));
-        assert!(!plain.contains('#') && lab.count(NOTICE) == 0);
+        assert!(!plain.contains('#') && lab.find(NOTICE).count() == 0);
     }
     // After work in a linked session, a reload restores the work.
     lab.act(json!({"kind": "play"}));
@@ -74,7 +76,7 @@ fn a_reload_restores_branches_and_settings_and_a_new_visit_offers_them() {
     let lab = LabPage::start();
     lab.open("?seed=3");
     lab.reload();
-    assert_eq!(lab.count("[data-testid=resume]"), 0, "an unused session is not offered");
+    assert_eq!(lab.id("resume").count(), 0, "an unused session is not offered");
     lab.exec_api("etcdctl put name Alice");
     let time_ms = lab.state()["time_ms"].as_u64().unwrap() + 1;
     lab.exec_api("sleep 0.1");
@@ -82,39 +84,39 @@ fn a_reload_restores_branches_and_settings_and_a_new_visit_offers_them() {
     lab.act(json!({"kind": "seek", "time_ms": time_ms}));
     lab.act(json!({"kind": "kill", "member": "m3"}));
     lab.act(json!({"kind": "speed", "value": 5}));
-    lab.click("[data-testid=side-keys]");
+    lab.id("side-keys").click();
     let hash = lab.trace_hash();
     let before = lab.state();
     assert_eq!(before["branches"], json!(["main", "B"]));
     lab.reload();
     assert_eq!((lab.trace_hash(), lab.state()), (hash.clone(), before.clone()));
-    lab.wait_until("the tab", || lab.count("[data-testid=keys]") == 1);
-    lab.wait_until("the speed", || lab.text("[data-testid=speed]").contains('5'));
+    lab.wait_until("the tab", || lab.id("keys").count() == 1);
+    lab.wait_until("the speed", || lab.id("speed").text().contains('5'));
     lab.wait_until("the output", || {
         console_blocks(&lab).first().is_some_and(|it| it.output.trim() == "OK")
     });
 
     lab.open("?seed=3");
     assert_eq!((console_lines(&lab).len(), &lab.state()["branches"]), (0, &json!(["main"])));
-    lab.click("[data-testid=resume]");
+    lab.id("resume").click();
     lab.wait_for("the last session", |state| *state == before);
-    lab.click("[data-testid=share-button]");
+    lab.id("share-button").click();
     let file = download(&lab, "session-save");
-    assert_eq!(lab.count("[data-testid=stored-resume]"), 0, "resuming leaves no stale copy");
+    assert_eq!(lab.id("stored-resume").count(), 0, "resuming leaves no stale copy");
     assert!(download(&lab, "script-save").contains("\nlab kill m3\n"));
 
     // A file whose recorded result is wrong stands in for one from another build.
     let (start, rest) = file.split_once("Alice\t0:").unwrap();
     choose_file(&lab, "[data-testid=session-load]", &format!("{start}Alice\t1:{rest}"));
-    lab.wait_until("both notices", || lab.count(NOTICE) == 2);
-    let notices = lab.text(".banner");
+    lab.wait_until("both notices", || lab.find(NOTICE).count() == 2);
+    let notices = lab.find(".banner").text();
     assert!(
         notices.contains("altered") && notices.contains("‘etcdctl put name Alice’"),
         "{notices}"
     );
     lab.act(json!({"kind": "load", "text": file}));
     assert_eq!((lab.trace_hash(), lab.state()), (hash, before));
-    lab.wait_until("no notice", || lab.count(NOTICE) == 0);
+    lab.find(NOTICE).wait_until_gone();
     lab.assert_clean();
 }
 
@@ -144,15 +146,15 @@ fn bad_links_name_the_cause_and_a_long_replay_can_be_cancelled() {
 
     let hours = "etcd-lab session 1\nplace\t\noptions\t1\t3\t3.4\t0\t0\t0\n\
                  $\techo late\t\t36000000000\nend\t0\n";
-    lab.click("[data-testid=share-button]");
+    lab.id("share-button").click();
     choose_file(&lab, "[data-testid=session-load]", hours);
-    lab.wait_until("the progress", || lab.count("[data-testid=seek-progress]") == 1);
+    lab.wait_until("the progress", || lab.id("seek-progress").count() == 1);
     lab.eval("window.isOld = true; location.reload()");
     lab.wait_until("the new page", || lab.eval("return !window.isOld") == true);
     lab.wait_until("the progress again", || {
         lab.eval("return !!document.querySelector('[data-testid=seek-cancel]')?.checkVisibility({visibilityProperty: true})") == true
     });
-    lab.click("[data-testid=seek-cancel]");
+    lab.id("seek-cancel").click();
     lab.await_promise("etcdlab.ready.then(() => true)", vec![]);
     let state = lab.state();
     assert_eq!((&state["held"], &state["end_ms"]), (&json!(true), &json!(36_000_000)));
@@ -215,7 +217,9 @@ fn answer_prompts(lab: &LabPage, line: &str, answers: &[&str]) -> String {
     let last = || console_blocks(lab).into_iter().rfind(|it| it.line == line);
     for (count, answer) in answers.iter().enumerate() {
         let is_asked = || last().is_some_and(|it| it.output.matches("assword").count() > count);
-        lab.wait_until("a hidden prompt", || is_asked() && lab.count("textarea.secret") == 1);
+        lab.wait_until("a hidden prompt", || {
+            is_asked() && lab.find("textarea.secret").count() == 1
+        });
         lab.type_line(answer);
     }
     lab.wait_until(line, || last().is_some_and(|it| it.status.is_some()));
@@ -229,7 +233,7 @@ fn a_hidden_password_of_a_stored_session_gets_a_stand_in_and_still_logs_in() {
     lab.open("?seed=1");
     lab.eval(&format!("Object.assign(localStorage, ({stored}).local)"));
     lab.open("?seed=2");
-    lab.click("[data-testid=resume]");
+    lab.id("resume").click();
     lab.wait_for("the session", |state| state["profile"] == "3.7" && state["held"] == false);
     lab.wait_until("a stand-in", || !reveals(&lab, "hidden-quince"));
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use etcd_lab_tests::browser::{Key, LabPage};
-use etcd_lab_tests::user::{dispatch_click, wait_for_leader};
+use etcd_lab_tests::user::wait_for_leader;
 use frame::board::whiteboard::Classic;
 use serde_json::{Value, json};
 use test_support::sample;
@@ -17,15 +17,11 @@ const PROJECTORS: [(u32, u32); 2] = [(1280, 720), (1920, 1080)];
 /// No demonstration needs as many presses in one direction.
 const PRESSES_MAX: usize = 120;
 
-fn wait_for(lab: &LabPage, css: &str) {
-    lab.wait_until(css, || lab.count(css) > 0);
-}
-
 /// Saves the picture through a menu, and evaluates `read` on the promise of its `blob`.
 fn save(lab: &LabPage, menu: &str, format: &str, read: &str) -> Value {
     lab.eval("window.saved = null; URL.createObjectURL = (blob) => ((saved = blob), 'data:,')");
-    lab.click(&format!("[data-testid={menu}-picture]"));
-    lab.click(&format!("[data-testid={menu}-picture-{format}]"));
+    lab.find(format!("[data-testid={menu}-picture]")).click();
+    lab.find(format!("[data-testid={menu}-picture-{format}]")).click();
     lab.wait_until("the file", || lab.eval("return saved !== null") == true);
     lab.await_promise(read, vec![])
 }
@@ -45,7 +41,7 @@ fn saved_texts(lab: &LabPage, menu: &str) -> Vec<String> {
 fn each_diagram_is_saved_with_its_texts_and_without_its_controls() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
-    lab.open("?seed=1&view=simple");
+    lab.open("?seed=1");
     let leader = wait_for_leader(&lab);
     assert_eq!(lab.exec_api("etcdctl put '<b>&' 1; true").0, 0);
     lab.exec_api("true");
@@ -55,26 +51,26 @@ fn each_diagram_is_saved_with_its_texts_and_without_its_controls() {
         ("side-members", ".member-cards .figure", "Leader", "Add a learner"),
         ("side-inside", ".inside-keys li", "<b>&", "Defragment"),
     ] {
-        lab.click(&format!("[data-testid={tab}]"));
-        wait_for(&lab, view);
+        lab.id(tab).click();
+        lab.find(view).wait();
         let texts = saved_texts(&lab, "stage");
         assert!(texts.iter().any(|it| it == text), "{tab}: {texts:?}");
         assert!(!texts.iter().any(|it| it == control), "{tab}: {texts:?}");
     }
 
     // A replay's slide is saved as it is, without the terminal's line in the bar.
-    lab.open("?lesson=c1&view=simple");
-    wait_for(&lab, "[data-testid=lesson-skip]:enabled");
-    lab.click(".pane-buttons:not(.quiet) > [data-testid=present]");
+    lab.open("?lesson=c1");
+    lab.find("[data-testid=lesson-skip]:enabled").wait();
+    lab.id("lesson-present").click();
     let caption = "[data-slide] .caption:not([hidden])";
     walk(&lab, Key::Right, caption, &mut BTreeSet::new());
-    let shown = lab.text(caption);
+    let shown = lab.find(caption).text();
     let texts = saved_texts(&lab, "stage");
-    assert_eq!(lab.text(caption), shown);
+    assert_eq!(lab.find(caption).text(), shown);
     assert!(!texts.iter().any(|it| it.contains("client:")), "{texts:?}");
 
     lab.open("?logs=1,2/1/1,3");
-    wait_for(&lab, ".logs");
+    lab.find(".logs").wait();
     assert!(saved_texts(&lab, "whiteboard").contains(&"m3".into()));
     let colours = "createImageBitmap(saved).then((image) => {
         const canvas = new OffscreenCanvas(image.width, image.height).getContext('2d');
@@ -90,13 +86,13 @@ fn a_demonstration_prints_each_step_with_its_outcome() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?lesson=c3&step=two");
-    wait_for(&lab, "[data-testid=lesson-skip]:enabled");
+    lab.find("[data-testid=lesson-skip]:enabled").wait();
     assert_eq!(lab.exec_api("echo mine > note").0, 0);
     let progress = || lab.eval("return localStorage['etcd-lab.lessons']");
     let before = progress();
-    dispatch_click(&lab, "[data-testid=lesson-slides]");
-    wait_for(&lab, "[data-testid=slide]");
-    wait_for(&lab, "[data-testid=slides-print]:enabled");
+    lab.id("lesson-slides").dispatch_click();
+    lab.id("slide").wait();
+    lab.find("[data-testid=slides-print]:enabled").wait();
 
     lab.call_cdp("Emulation.setEmulatedMedia", json!({"media": "print"}));
     // For each step: whether its first slide has a question, and whether any has the command.
@@ -111,7 +107,7 @@ fn a_demonstration_prints_each_step_with_its_outcome() {
         json!([["One of three fails", true, true], ["One of two fails", true, false]])
     );
     assert_eq!(lab.eval("return document.querySelector('main').offsetHeight"), 0);
-    wait_for(&lab, "[data-presenting=false] [data-step=two][data-passed=false]");
+    lab.find("[data-presenting=false] [data-step=two][data-passed=false]").wait();
     assert_eq!((lab.exec_api("cat note").1.as_str(), progress()), ("mine\n", before));
     lab.assert_clean();
 }
@@ -121,9 +117,9 @@ fn a_link_and_a_frame_of_a_moment_open_its_tab() {
     let lab = LabPage::start();
     lab.open("?seed=1");
     assert_eq!(lab.exec_api("etcdctl put name Alice").0, 0);
-    lab.click("[data-testid=side-log]");
-    dispatch_click(&lab, "[data-testid=share-button]");
-    wait_for(&lab, "[data-testid=share-frame]");
+    lab.id("side-log").click();
+    lab.id("share-button").dispatch_click();
+    lab.id("share-frame").wait();
     let addresses = lab.eval(
         "const value = (id) => document.querySelector(`[data-testid=${id}]`).value;
          const frame = new DOMParser().parseFromString(value('share-frame'), 'text/html').querySelector('iframe');
@@ -133,8 +129,8 @@ fn a_link_and_a_frame_of_a_moment_open_its_tab() {
     for address in addresses.as_array().expect("two addresses") {
         lab.goto("manual/glossary.html");
         lab.open(address.as_str().expect("an address"));
-        wait_for(&lab, "[data-testid=side-log][aria-pressed=true]");
-        lab.wait_until("the entry", || lab.text(".raft-logs").contains("name"));
+        lab.find("[data-testid=side-log][aria-pressed=true]").wait();
+        lab.wait_until("the entry", || lab.find(".raft-logs").text().contains("name"));
     }
 }
 
@@ -143,9 +139,9 @@ fn the_whiteboard_is_presented_and_the_keys_hide_and_show_its_answers() {
     let lab = LabPage::start();
     lab.resize(1280, 720);
     lab.open("?logs=1,1/1,2/1,3");
-    wait_for(&lab, ".logs");
-    lab.click("[data-testid=whiteboard-present]");
-    wait_for(&lab, "[data-presenting=true]");
+    lab.find(".logs").wait();
+    lab.id("whiteboard-present").click();
+    lab.find("[data-presenting=true]").wait();
     assert_eq!(find_faults_of_page(&lab), [""; 0]);
 
     for (key, css) in [
@@ -154,7 +150,7 @@ fn the_whiteboard_is_presented_and_the_keys_hide_and_show_its_answers() {
         (Key::Escape, "[data-presenting=false]"),
     ] {
         lab.type_keys(key);
-        wait_for(&lab, css);
+        lab.find(css).wait();
     }
     lab.assert_clean();
 }
@@ -170,7 +166,7 @@ fn measure(lab: &LabPage, faults: &mut BTreeSet<String>) -> [String; 3] {
             texts.filter(isShown).map((it) => it.textContent).join()]";
     lab.await_promise("new Promise((done) => setTimeout(done, 400, true))", vec![]);
     let busy = "[data-testid=present-next]:disabled, [data-testid=board][data-busy=true]";
-    wait_for(lab, &format!(":root:not([data-pointing], :has({busy})) [data-slide]"));
+    lab.find(format!(":root:not([data-pointing], :has({busy})) [data-slide]")).wait();
 
     // A view may still be moving.
     let found = (0..4).map(|_| find_faults_of_slide(lab)).find(Vec::is_empty);
@@ -185,7 +181,7 @@ fn walk(lab: &LabPage, key: Key, goal: &str, faults: &mut BTreeSet<String>) -> V
     let mut slides = Vec::new();
     for _ in 0..PRESSES_MAX {
         slides.push(measure(lab, faults));
-        if lab.count(goal) > 0 {
+        if lab.find(goal).count() > 0 {
             return slides;
         }
         lab.type_keys(key);
@@ -225,13 +221,13 @@ impl Presentation {
             Self::Puzzle(id) => (format!("puzzle={id}&present"), "[data-verdict=open]"),
             Self::Whiteboard(logs) => (format!("logs={logs}"), ".logs"),
         };
-        lab.open(&format!("?{query}&view=simple"));
-        wait_for(lab, ready);
+        lab.open(&format!("?{query}"));
+        lab.find(ready).wait();
         match self {
-            Self::Scene(_) | Self::Whiteboard(_) => lab.click("[data-testid=whiteboard-present]"),
+            Self::Scene(_) | Self::Whiteboard(_) => lab.id("whiteboard-present").click(),
             // The board has no such button.
             Self::Puzzle(_) => {}
-            _ => lab.click("[data-testid=present]"),
+            _ => lab.id("present").click(),
         }
     }
 
@@ -244,7 +240,7 @@ impl Presentation {
                 let end = "[data-testid=lesson-finish]:not([hidden])";
                 let slides = walk(lab, Key::Right, end, &mut faults);
                 let steps = BTreeSet::from_iter(slides.iter().map(|it| &it[0]));
-                assert_eq!(steps.len(), lab.count(".marks > li") + 1, "{slides:#?}");
+                assert_eq!(steps.len(), lab.find(".marks > li").count() + 1, "{slides:#?}");
                 let beginning = format!("[data-step={}][data-passed=false]", slides[0][0]);
                 (slides, beginning)
             }
@@ -301,9 +297,9 @@ fn a_presented_raft_log_fits_its_tab_and_has_the_newest_entry() {
     lab.open("?seed=1");
     etcd_lab_tests::user::wait_for_leader(&lab);
     lab.exec_api("for key in a b; do etcdctl put $key 1; done");
-    lab.click("[data-testid=side-log]");
-    lab.click("[data-testid=present]");
-    wait_for(&lab, "[data-presenting=true] .raft-logs .log-cell");
+    lab.id("side-log").click();
+    lab.id("present").click();
+    lab.find("[data-presenting=true] .raft-logs .log-cell").wait();
     let fits = "const it = document.querySelector('.raft-logs'); \
         return it.scrollWidth <= it.clientWidth && it.textContent.includes('b=1')";
     lab.wait_until("all columns", || lab.eval(fits) == true);

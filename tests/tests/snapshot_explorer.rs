@@ -3,17 +3,14 @@
 use std::io::Write;
 
 use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::locator::testid;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use serde_json::{Value, json};
+use serde_json::json;
 
 const SECRET_KEY: &str = "/registry/secrets/shop/db";
 const PASSWORD: &str = "hunter2";
 const PASSWORD_BASE64: &str = "aHVudGVyMg==";
-
-fn testid_selector(testid: &str) -> String {
-    format!("[data-testid={testid}]")
-}
 
 /// A database with two revisions of a Secret, which `kubectl apply` has annotated.
 fn sample_database() -> Vec<u8> {
@@ -39,15 +36,12 @@ fn sample_database() -> Vec<u8> {
 }
 
 fn open_snapshot(lab: &LabPage, file: &[u8], state: &str) {
-    let script = "{
-        const input = document.querySelector('[data-testid=open-snapshot]'), data = new DataTransfer();
-        data.items.add(new File([new Uint8Array(BYTES)], 'backup.db'));
-        input.files = data.files;
-        input.dispatchEvent(new Event('change', { bubbles: true }));
-    }";
-    lab.eval(&script.replace("BYTES", &Value::from(file).to_string()));
+    if lab.id("snapshot").attribute("data-state").as_deref() == Some("closed") {
+        lab.id("snapshot-button").click();
+    }
+    etcd_lab_tests::user::choose_binary_file(lab, &testid("snapshot-choose"), "backup.db", file);
     lab.wait_until(state, || {
-        lab.count(&format!("{}[data-state={state}]", testid_selector("snapshot"))) == 1
+        lab.find(format!("{}[data-state={state}]", testid("snapshot"))).count() == 1
     });
 }
 
@@ -58,24 +52,24 @@ fn a_snapshot_opens_with_its_secrets_masked_and_leaves_the_session_alone() {
     assert!(!lab.requested_files().iter().any(|path| path.contains("inspect")));
     let link = lab.eval("return etcdlab.link()");
     open_snapshot(&lab, b"\x1f\x8b\x08\0", "failed");
-    let error = lab.text(&testid_selector("snapshot-error"));
+    let error = lab.id("snapshot-error").text();
     assert!(error.contains("gzip"), "{error}");
 
     open_snapshot(&lab, &sample_database(), "open");
-    assert!(lab.text(&testid_selector("snapshot-headline")).contains("2 keys"));
-    assert!(lab.text(&testid_selector("snapshot-compact")).contains("etcdctl compact 4"));
-    assert!(lab.text(&testid_selector("snapshot-list-largest")).contains("<b>plain</b>"));
+    assert!(lab.id("snapshot-headline").text().contains("2 keys"));
+    assert!(lab.id("snapshot-compact").text().contains("etcdctl compact 4"));
+    assert!(lab.id("snapshot-list-largest").text().contains("<b>plain</b>"));
     lab.eval("document.querySelector('[data-testid=snapshot-list-rewritten] button').click()");
     let page = || lab.eval("return document.body.innerHTML").to_string();
     let exposes = || [PASSWORD, PASSWORD_BASE64].map(|secret| page().contains(secret));
     lab.wait_until("the Secret", || page().contains("kind: Secret"));
     lab.wait_until("its revisions", || {
-        lab.count(&format!("{} li", testid_selector("snapshot-revisions"))) == 2
+        lab.find(format!("{} li", testid("snapshot-revisions"))).count() == 2
     });
     assert_eq!(exposes(), [false; 2]);
-    lab.click(&testid_selector("snapshot-reveal"));
+    lab.id("snapshot-reveal").click();
     lab.wait_until("the revealed Secret", || exposes() == [true; 2]);
-    lab.click(&testid_selector("snapshot-reveal"));
+    lab.id("snapshot-reveal").click();
     lab.wait_until("the masked Secret", || exposes() == [false; 2]);
 
     let file = sample_database();
@@ -105,16 +99,16 @@ fn a_compressed_snapshot_opens_and_the_filter_points_to_deleted_keys() {
     let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
     encoder.write_all(&bolt::write([("key", entries)], 0).unwrap()).unwrap();
     open_snapshot(&lab, &encoder.finish().unwrap(), "open");
-    assert!(lab.text(&testid_selector("snapshot-facts")).contains("1 live, 1 deleted"));
-    assert_eq!(lab.count(&format!("{}[hidden]", testid_selector("snapshot-start"))), 1);
+    assert!(lab.id("snapshot-facts").text().contains("1 live, 1 deleted"));
+    assert_eq!(lab.find(format!("{}[hidden]", testid("snapshot-start"))).count(), 1);
 
-    lab.click(&testid_selector("snapshot-tab-keys"));
-    let keys = format!("{}[aria-busy=false]", testid_selector("snapshot-keys"));
-    lab.wait_until("the keys", || lab.count(&keys) == 1);
-    lab.clear_and_type(&format!("{keys} {}", testid_selector("registry-filter")), "gone");
-    lab.wait_until("the hint", || lab.text(&keys).contains("Choose With history"));
-    lab.click(&testid_selector("snapshot-scope-history"));
-    lab.wait_until("the deleted key", || lab.count(&format!("{keys} .tree-row")) > 0);
+    lab.id("snapshot-tab-keys").click();
+    let keys = format!("{}[aria-busy=false]", testid("snapshot-keys"));
+    lab.wait_until("the keys", || lab.find(&keys).count() == 1);
+    lab.find(format!("{keys} {}", testid("registry-filter"))).fill("gone");
+    lab.wait_until("the hint", || lab.find(&keys).text().contains("Choose With history"));
+    lab.id("snapshot-scope-history").click();
+    lab.wait_until("the deleted key", || lab.find(format!("{keys} .tree-row")).count() > 0);
     lab.assert_clean();
 }
 
@@ -133,9 +127,9 @@ fn a_downloaded_snapshot_starts_as_a_cluster_without_its_password() {
     let bytes = lab
         .await_promise("window.saved.arrayBuffer().then((it) => [...new Uint8Array(it)])", vec![]);
     open_snapshot(&lab, &serde_json::from_value::<Vec<u8>>(bytes).unwrap(), "open");
-    lab.click(&testid_selector("snapshot-start"));
-    let keys_tab = format!("{}[aria-pressed=true]", testid_selector("side-keys"));
-    lab.wait_until("the restored cluster's keys", || lab.count(&keys_tab) == 1);
+    lab.id("snapshot-start").click();
+    let keys_tab = format!("{}[aria-pressed=true]", testid("side-keys"));
+    lab.wait_until("the restored cluster's keys", || lab.find(&keys_tab).count() == 1);
     assert_eq!(lab.exec_api("etcdctl get a --print-value-only"), (0, "saved\n".into()));
     lab.assert_clean();
 }

@@ -29,16 +29,16 @@ fn a_command_typed_after_any_press_goes_to_the_console() {
         ("[data-testid=keys-sorted]", "cat notes"),
     ] {
         if !press.is_empty() {
-            lab.click(press);
+            lab.find(press).click();
         }
         lab.type_keys(command);
         lab.wait_until(press, || input_text(&lab) == json!(command));
-        assert_eq!(lab.count("dialog[open]"), 0, "after {press}");
+        assert_eq!(lab.find("dialog[open]").count(), 0, "after {press}");
         lab.press_chord(Key::Control, "u");
     }
     // Outside the console, the same letters are shortcuts.
     lab.type_keys(Key::Escape + "e");
-    lab.wait_until("the cheat sheet", || lab.count("dialog[open]") == 1);
+    lab.wait_until("the cheat sheet", || lab.find("dialog[open]").count() == 1);
     lab.assert_clean();
 }
 
@@ -46,13 +46,11 @@ fn a_command_typed_after_any_press_goes_to_the_console() {
 fn lesson_buttons_leave_keyboard_input_to_the_console() {
     let lab = LabPage::start();
     lab.open("?lesson=v1&step=again");
-    lab.wait_until("the question", || {
-        lab.count(".predict:not([hidden]) [data-testid=predict-option]") > 0
-    });
-    lab.click("[data-testid=predict-option]");
+    lab.find(".predict:not([hidden]) [data-testid=predict-option]").wait();
+    lab.id("predict-option").click();
     lab.type_keys("lab status");
     lab.wait_until("the line", || input_text(&lab) == json!("lab status"));
-    assert_eq!(lab.count("[data-testid=lesson][hidden]"), 0);
+    assert_eq!(lab.find("[data-testid=lesson][hidden]").count(), 0);
     lab.type_keys(Key::Enter);
     lab.assert_clean();
 }
@@ -63,10 +61,12 @@ fn a_laptop_shows_a_member_in_full_and_eight_lines_of_the_log() {
     lab.open("?members=5&seed=1");
     wait_for_leader(&lab);
     lab.resize(1366, 768);
-    user::dispatch_click(&lab, "[data-testid=member][data-name=m2]");
-    lab.wait_until("its indexes in the diagram", || lab.text(".picture svg").contains("applied "));
-    lab.click("[data-testid=side-members]");
-    lab.wait_until("the member", || lab.count(".inspector .facts-list") == 1);
+    lab.find("[data-testid=member][data-name=m2]").dispatch_click();
+    lab.wait_until("its indexes in the diagram", || {
+        lab.find(".picture svg").text().contains("applied ")
+    });
+    lab.id("side-members").click();
+    lab.wait_until("the member", || lab.find(".inspector .facts-list").count() == 1);
     let below = "const facts = document.querySelector('.inspector .facts-list');
         const pane = facts.closest('.pane').getBoundingClientRect();
         return Math.max(0, Math.round(facts.getBoundingClientRect().bottom - pane.bottom))";
@@ -75,7 +75,7 @@ fn a_laptop_shows_a_member_in_full_and_eight_lines_of_the_log() {
     lab.eval("document.querySelector('[data-testid=side-events]')?.click()");
     let lines = "const line = document.querySelector('[data-testid=event-log] li');
         return Math.floor(line.parentNode.clientHeight / line.clientHeight)";
-    lab.wait_until("the log", || lab.count("[data-testid=event-log] li") > 0);
+    lab.find("[data-testid=event-log] li").wait();
     lab.wait_until("a log of eight lines", || lab.eval(lines).as_u64() >= Some(8));
 }
 
@@ -85,9 +85,9 @@ fn the_headline_shows_the_quorums_leader_during_a_partition() {
     lab.open("?members=5&seed=1");
     wait_for_leader(&lab);
     enter_ok(&lab, "lab cut 'm1,m2|m3,m4,m5'");
-    let leads = || lab.text(HEADLINE).contains(" is the leader (term ");
+    let leads = || lab.find(HEADLINE).text().contains(" is the leader (term ");
     lab.wait_until("a leader of three", || {
-        ["m3", "m4", "m5"].iter().any(|name| lab.text(HEADLINE).starts_with(name)) && leads()
+        ["m3", "m4", "m5"].iter().any(|name| lab.find(HEADLINE).text().starts_with(name)) && leads()
     });
     let words =
         || lab.eval("return document.querySelector('.region').parentNode.textContent").to_string();
@@ -96,15 +96,20 @@ fn the_headline_shows_the_quorums_leader_during_a_partition() {
     });
     // The minority keeps campaigning in ever higher terms.
     for _ in 0..30 {
-        assert!(leads(), "{}", lab.text(HEADLINE));
+        assert!(leads(), "{}", lab.find(HEADLINE).text());
         std::thread::sleep(Duration::from_millis(100));
     }
-    assert!(lab.text(HEADLINE).contains("m1, m2 are cut off"), "{}", lab.text(HEADLINE));
-    assert_eq!(lab.text("[data-testid=quorum] .long"), "Quorum: 3 of 5 connected, 3 needed");
-    assert_eq!(lab.count("[data-testid=link][data-cut=true]"), 12);
-    lab.click("[data-testid=heal-all]");
+    assert!(
+        lab.find(HEADLINE).text().contains("m1, m2 are cut off"),
+        "{}",
+        lab.find(HEADLINE).text()
+    );
+    assert_eq!(lab.find("[data-testid=quorum] .long").text(), "Quorum: 3 of 5 connected, 3 needed");
+    assert_eq!(lab.find("[data-testid=link][data-cut=true]").count(), 12);
+    lab.id("heal-all").click();
     lab.wait_until("one side", || {
-        lab.count("[data-testid=link][data-cut=true]") == 0 && lab.count(".region") == 0
+        lab.find("[data-testid=link][data-cut=true]").count() == 0
+            && lab.find(".region").count() == 0
     });
     lab.assert_clean();
 }
@@ -126,7 +131,7 @@ fn the_diagram_and_console_have_enough_space_at_any_size_and_zoom() {
     let lab = LabPage::start();
     lab.open("?seed=1");
     wait_for_leader(&lab);
-    lab.click("[data-testid=invite-close]");
+    lab.id("invite-close").click();
     // Phones, tablets, laptops and projectors, in portrait and landscape. 683 x 384 is a laptop at
     // 200% zoom.
     for (width, height) in sample(
@@ -167,11 +172,11 @@ fn the_diagram_and_console_have_enough_space_at_any_size_and_zoom() {
     }
     // Presentation mode on a zoomed page still shows the diagram and the button to leave.
     lab.resize(1366, 768);
-    lab.click("[data-testid=present]");
+    lab.id("present").click();
     lab.resize(683, 384);
     lab.wait_until("a picture to present", || pane_sizes(&lab)[0] >= 120);
-    lab.click("[data-testid=present]");
-    lab.wait_until("the page", || lab.count("[data-presenting=false]") == 1);
+    lab.id("present").click();
+    lab.wait_until("the page", || lab.find("[data-presenting=false]").count() == 1);
     lab.assert_clean();
 }
 
@@ -181,7 +186,7 @@ fn a_phone_with_its_keyboard_open_still_shows_every_member() {
     lab.resize(390, 844);
     lab.open("?seed=1");
     wait_for_leader(&lab);
-    lab.click(INPUT);
+    lab.find(INPUT).click();
     lab.resize(390, 420);
     lab.wait_until("three members in sight", || {
         let seen = lab.eval(
@@ -201,16 +206,17 @@ fn tapping_a_member_on_a_phone_shows_its_actions() {
     let lab = LabPage::start();
     lab.resize(390, 844);
     lab.open("?lesson=r1");
-    lab.wait_until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);
+    lab.find("[data-testid=lesson-goals] li").wait();
     lab.eval("[...document.querySelectorAll('.tabs button')].find((b) => b.textContent === 'Cluster').click()");
     let first = wait_for_leader(&lab);
-    lab.click(&user::member_selector(&first));
-    lab.click("[data-testid=act-kill]");
+    lab.find(&user::member_selector(&first)).click();
+    lab.id("act-kill").click();
     user::wait_for_status(&lab, &first, "stopped");
     // The Next button is available in the current tab.
-    lab.click("[data-testid=lesson-next]");
+    crate::lessons::next_step(&lab);
     lab.wait_until("the next step", || {
-        lab.attribute("[data-testid=lesson] .lesson-body", "data-step").as_deref() != Some("kill")
+        lab.find("[data-testid=lesson] .lesson-body").attribute("data-step").as_deref()
+            != Some("kill")
     });
     lab.assert_clean();
 }
@@ -221,18 +227,18 @@ fn a_lessons_key_filter_is_cleared_when_its_step_is_left() {
     lab.open("?seed=1");
     wait_for_leader(&lab);
     enter_ok(&lab, "for k in name a b c d e; do etcdctl put $k 1 >/dev/null; done");
-    lab.click("[data-testid=side-keys]");
-    lab.click("[data-testid=keys-prefix]");
+    lab.id("side-keys").click();
+    lab.id("keys-prefix").click();
     lab.type_keys("name");
-    let status = || lab.text("[data-testid=keys-status]");
+    let status = || lab.id("keys-status").text();
     lab.wait_until("the matching keys", || status().starts_with("1 of 6 keys in m"));
     let prefix = || lab.eval("return document.querySelector('[data-testid=keys-prefix]').value");
     // Either leave the lesson or switch to the lesson list.
     for way in ["lesson-leave", "lessons-button"] {
         lab.open("?lesson=v1");
-        lab.wait_until("the lesson's keys", || lab.count("[data-testid=keys-prefix]") == 1);
+        lab.wait_until("the lesson's keys", || lab.id("keys-prefix").count() == 1);
         lab.wait_until("its filter", || prefix() != json!(""));
-        lab.click(&format!("[data-testid={way}]"));
+        lab.id(way).click();
         lab.wait_until("no filter", || prefix() == json!(""));
     }
     lab.assert_clean();
@@ -244,7 +250,7 @@ fn the_log_stays_at_its_end_when_its_pane_changes() {
     lab.resize(1366, 768);
     lab.open("?seed=1");
     wait_for_leader(&lab);
-    lab.click("[data-testid=side-log]");
+    lab.id("side-log").click();
     enter_ok(&lab, "for k in a b c d e f; do etcdctl put $k 1 >/dev/null; done");
     let wait_for_entry = |content: &str| {
         let newest = format!(
@@ -262,9 +268,9 @@ fn the_log_stays_at_its_end_when_its_pane_changes() {
         wait_for_entry("m=1");
     }
     // Switch to another tab and back.
-    lab.click("[data-testid=side-members]");
+    lab.id("side-members").click();
     enter_ok(&lab, "etcdctl put z 1");
-    lab.click("[data-testid=side-log]");
+    lab.id("side-log").click();
     wait_for_entry("z=1");
     lab.assert_clean();
 }
@@ -296,9 +302,11 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
     let top = "return document.querySelector('.picture').getBoundingClientRect().toJSON()";
     let before = lab.eval(top);
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
-    lab.wait_until("the entry on its way", || lab.text(".picture svg").contains("name=Alice"));
+    lab.wait_until("the entry on its way", || {
+        lab.find(".picture svg").text().contains("name=Alice")
+    });
     assert_eq!(lab.eval(top), before, "the caption does not move the diagram");
-    lab.wait_until("the replay's end", || lab.count("[data-testid=caption][hidden]") == 1);
+    lab.wait_until("the replay's end", || lab.find("[data-testid=caption][hidden]").count() == 1);
     let moments: Vec<String> = serde_json::from_value(lab.eval("return moments")).expect("texts");
     let at = |moment: &str| moments.iter().position(|seen| seen == moment);
     let order = [
@@ -312,11 +320,11 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
     assert!(order[0].is_some() && order.is_sorted(), "{moments:?}");
     assert!(moments.iter().all(|seen| !seen.contains("ok") || seen.contains("4/4")), "{moments:?}");
     // The next command ends the replay at once, and has no replay of its own to repeat.
-    lab.click("[data-testid=again]");
-    lab.wait_until("the replay again", || lab.count(".picture .payload.request") == 1);
+    lab.id("again").click();
+    lab.wait_until("the replay again", || lab.find(".picture .payload.request").count() == 1);
     assert_eq!(enter_ok(&lab, "echo now"), "now\n");
     lab.wait_until("the present", || {
-        lab.count(".picture .call.ok, [data-testid=again]:disabled") == 2
+        lab.find(".picture .call.ok, [data-testid=again]:disabled").count() == 2
     });
     // A membership change is replayed too, and then its effect on quorum stays.
     // A step is too short to poll for on a busy machine, so record the gauge during the first.
@@ -327,9 +335,9 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
          }).observe(document.querySelector('[data-testid=stage]'), {subtree: true, childList: true, characterData: true})",
     );
     enter_ok(&lab, "etcdctl member add m4 --peer-urls=http://127.0.0.1:42380");
-    let caption = || lab.text("[data-testid=caption]");
+    let caption = || lab.id("caption").text();
     lab.wait_until("its effect", || caption().contains("4 voters: quorum 2 \u{2192} 3"));
-    assert_eq!(lab.text("[data-testid=quorum] .long"), "Quorum: 3 of 4 up, 3 needed");
+    assert_eq!(lab.find("[data-testid=quorum] .long").text(), "Quorum: 3 of 4 up, 3 needed");
     assert_eq!(lab.eval("return window.early"), json!("Quorum: 3 of 3 up, 2 needed"));
     lab.assert_clean();
 }
@@ -346,7 +354,7 @@ fn pane_sizes_can_be_changed_and_survive_a_reload() {
     tab_to(&lab, ".splitter.of-stage");
     lab.type_keys(TypingData::from("") + Key::Right + Key::Right + Key::Right);
     // Three steps of 2% each. Rendering may lag behind them.
-    let percent = || lab.attribute(".splitter.of-stage", "aria-valuenow");
+    let percent = || lab.find(".splitter.of-stage").attribute("aria-valuenow");
     lab.wait_until("all three steps", || percent().as_deref() == Some("62"));
     lab.wait_until("a wider stage", || width() > before);
     let after = width();
@@ -361,23 +369,23 @@ fn pane_sizes_can_be_changed_and_survive_a_reload() {
 fn a_demonstration_is_shown_with_a_remote() {
     let lab = LabPage::start();
     lab.open("?lesson=c1");
-    let at = |step: &str| lab.count(&format!("[data-lesson=c1][data-step={step}]")) == 1;
-    lab.wait_until("the question", || lab.count(".predict:not([hidden])") == 1);
+    let at = |step: &str| lab.find(format!("[data-lesson=c1][data-step={step}]")).count() == 1;
+    lab.wait_until("the question", || lab.find(".predict:not([hidden])").count() == 1);
     let size =
         "return parseFloat(getComputedStyle(document.querySelector('.headline-text')).fontSize)";
     let before = lab.eval(size).as_f64().expect("a size");
-    lab.click("[data-testid=present]");
+    lab.id("present").click();
     lab.wait_until("large words", || {
         lab.eval(size).as_f64().is_some_and(|now| now > 1.25 * before)
     });
     assert_eq!(lab.eval("return document.querySelector('header').offsetHeight"), json!(0));
     let leads = wait_for_leader(&lab);
     lab.type_keys(Key::Right);
-    lab.wait_until("the run", || lab.count("[data-step=who][data-passed=true]") == 1);
+    lab.wait_until("the run", || lab.find("[data-step=who][data-passed=true]").count() == 1);
     assert_ne!(wait_for_leader(&lab), leads);
     assert_ne!(wait_for_leader(&lab), "m2", "the wrong answer must not come true");
-    assert_eq!(lab.count(".predict .right"), 0, "its answer comes after the replay");
-    let is_ready = || lab.count("[data-testid=present-next]:enabled") == 1;
+    assert_eq!(lab.find(".predict .right").count(), 0, "its answer comes after the replay");
+    let is_ready = || lab.find("[data-testid=present-next]:enabled").count() == 1;
     lab.wait_until("the outcome", is_ready);
     let time_ms = lab.state()["time_ms"].clone();
     lab.type_keys(Key::Right);
@@ -389,7 +397,7 @@ fn a_demonstration_is_shown_with_a_remote() {
         let (step, count) = label.as_str()?.strip_prefix("Replay ")?.split_once('/')?;
         step.parse::<u32>().ok().zip(count.parse::<u32>().ok())
     };
-    lab.wait_until("a paused replay", || lab.count("[title='Resume the replay']") > 0);
+    lab.find("[title='Resume the replay']").wait();
     let (first, count) = position().expect("a step");
     let forwards = (first + 1..=count).map(|step| (Key::Right, step));
     for (key, step) in forwards.chain([(Key::Left, count - 1), (Key::PageDown, count)]) {
@@ -397,16 +405,20 @@ fn a_demonstration_is_shown_with_a_remote() {
         lab.wait_until("the replay's step", || position() == Some((step, count)));
     }
     lab.type_keys(Key::Right);
-    lab.wait_until("the answer", || lab.count(".predict:not([hidden]) .right") == 1);
+    lab.wait_until("the answer", || lab.find(".predict:not([hidden]) .right").count() == 1);
     assert_eq!((position(), &lab.state()["time_ms"]), (None, &time_ms), "time has stood still");
     for (key, step) in [(Key::PageDown, "back"), (Key::Left, "who"), (Key::Right, "back")] {
         lab.type_keys(key);
         lab.wait_until(step, || at(step) && is_ready());
     }
-    assert!(lab.text("[data-testid=present-bar]").contains("Step 2 of 3"));
-    assert_eq!(lab.count("[data-testid=again]:disabled"), 1, "the election is not replayed again");
+    assert!(lab.id("present-bar").text().contains("Step 2 of 3"));
+    assert_eq!(
+        lab.find("[data-testid=again]:disabled").count(),
+        1,
+        "the election is not replayed again"
+    );
     lab.type_keys(Key::Escape);
-    lab.wait_until("the page", || lab.count("[data-presenting=false]") == 1);
+    lab.wait_until("the page", || lab.find("[data-presenting=false]").count() == 1);
     lab.assert_clean();
 }
 
@@ -426,9 +438,7 @@ fn the_layout_does_not_shift_and_no_message_is_drawn_twice() {
     lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source }));
     lab.open("");
     wait_for_leader(&lab);
-    lab.wait_until("both invitations", || {
-        lab.count("[data-testid=invite]") + lab.count("[data-testid=offer]") == 2
-    });
+    lab.wait_until("both invitations", || lab.id("invite").count() + lab.id("offer").count() == 2);
     assert_eq!(lab.eval("return window.tops.length"), json!(1));
     // At `auto` speed, the request and the response are each animated once.
     lab.act(json!({"kind": "speed", "value": "auto"}));
@@ -441,16 +451,16 @@ fn the_layout_does_not_shift_and_no_message_is_drawn_twice() {
          }).observe(document.querySelector('.picture'), {subtree: true, childList: true})",
     );
     assert_eq!(enter_ok(&lab, "etcdctl put name Alice"), "OK\n");
-    lab.wait_until("the response", || lab.count(".picture .call.ok") == 1);
+    lab.wait_until("the response", || lab.find(".picture .call.ok").count() == 1);
     let message_titles: Vec<String> =
         serde_json::from_value(lab.eval("return flown")).expect("titles");
     let message_titles: Vec<String> =
         message_titles.into_iter().filter(|now| !now.is_empty()).collect();
     assert_eq!(message_titles, ["client to m1: client request", "m1 to client: client reply"]);
     // The leader's heartbeats can be hidden.
-    lab.click(".more-actions summary");
-    lab.click("[data-testid=show-heartbeats]");
-    lab.wait_until("a quiet picture", || lab.count(".flight") == 0);
+
+    lab.id("show-heartbeats").click();
+    lab.find(".flight").wait_until_gone();
     lab.eval("window.seen = 0; setInterval(() => { seen += document.querySelectorAll('.flight').length; }, 20)");
     std::thread::sleep(Duration::from_millis(600));
     assert_eq!(lab.eval("return seen"), json!(0));

@@ -11,7 +11,7 @@ use serde_json::json;
 use test_support::{stored_file_beside, stored_files};
 
 use crate::journey::{Traces, play_journey};
-use crate::puzzles::{click_move, wait_for, wait_for_moves};
+use crate::puzzles::{click_move, wait_for_moves};
 
 pub(crate) fn read_text(file: &Path) -> String {
     fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
@@ -39,8 +39,8 @@ fn old_links_open_the_same_views() {
         for line in read_text(&file).lines() {
             let (address, selector) = line.split_once("  ").expect("an address and a selector");
             lab.open(address);
-            lab.wait_until(line, || lab.count(selector) > 0);
-            assert_eq!(lab.count(".banner .notice"), 0, "{line}");
+            lab.find(selector).wait();
+            assert_eq!(lab.find(".banner .notice").count(), 0, "{line}");
         }
         lab.assert_clean();
     }
@@ -53,8 +53,8 @@ fn a_saved_progress_file_is_read_whole() {
     for commit in ["0f6bb2e", "6282570"] {
         let saved = test_support::read_recording(&format!("stored/progress/{commit}/progress.txt"));
         lab.open("?lesson=v1&step=end");
-        lab.wait_until("a lesson", || lab.count("[data-lesson=v1]") == 1);
-        lab.click("[data-testid=lesson-leave]");
+        lab.wait_until("a lesson", || lab.find("[data-lesson=v1]").count() == 1);
+        lab.id("lesson-leave").click();
         choose_file(&lab, "[data-testid=progress-load]", &saved);
         let is_kept = |line: &str| {
             local_storage_item(&lab, "etcd-lab.lessons").lines().any(|now| now == line)
@@ -79,17 +79,17 @@ fn old_local_storage_is_restored() {
         // The visit resumes where the last one ended.
         lab.open("");
         lab.wait_until("the step that was open", || {
-            lab.count("[data-lesson=v1][data-step=again]") == 1
+            lab.find("[data-lesson=v1][data-step=again]").count() == 1
         });
-        assert_eq!(lab.count("html[lang=de]"), 1, "the language");
+        assert_eq!(lab.find("html[lang=de]").count(), 1, "the language");
         for switch in ["switch-completion", "switch-teacher"] {
-            assert_eq!(lab.count(&format!("[data-testid={switch}]:checked")), 0, "{switch}");
+            assert_eq!(lab.find(format!("[data-testid={switch}]:checked")).count(), 0, "{switch}");
         }
         let settings = local_storage_item(&lab, "etcd-lab.settings");
         for word in storage["etcd-lab.settings"].as_str().expect("a text").split(' ') {
             assert!(settings.split(' ').any(|other| other == word), "{word} is lost: {settings}");
         }
-        lab.click("[data-testid=console-input]");
+        lab.id("console-input").click();
         lab.type_keys(Key::Up);
         let line = "return document.querySelector('[data-testid=console-input]').value";
         lab.wait_until("the last line", || lab.eval(line) == json!("etcdctl get second"));
@@ -99,8 +99,8 @@ fn old_local_storage_is_restored() {
                 assert!(now.lines().any(|other| other == line), "{line} is lost: {now}");
             }
         }
-        lab.click("[data-testid=drills-button]");
-        lab.wait_until("what to repeat", || lab.count("[data-testid=drill-repeat] li") == 1);
+        lab.id("drills-button").click();
+        lab.wait_until("what to repeat", || lab.find("[data-testid=drill-repeat] li").count() == 1);
         lab.assert_clean();
     }
 }
@@ -122,7 +122,7 @@ fn old_links_session_files_and_stored_sessions_open() {
                 let storage = read_text(&stored_file_beside(&file, source));
                 lab.eval(&format!("localStorage.clear(); Object.assign(localStorage, {storage})"));
                 lab.open("?seed=99");
-                lab.click("[data-testid=resume]");
+                lab.id("resume").click();
             } else {
                 lab.act(
                     json!({"kind": "load", "text": read_text(&stored_file_beside(&file, source))}),
@@ -149,10 +149,10 @@ fn puzzles_in_the_storage_format_of_552d11cd_stay_solved_or_continue() {
     lab.open("?puzzle=double-vote");
     wait_for_moves(&lab, 3);
     click_move(&lab, "lab vote m3 m2");
-    wait_for(&lab, "[data-verdict=won]");
-    lab.click("[data-testid=puzzle-list]");
+    lab.find("[data-verdict=won]").wait();
+    lab.id("puzzle-list").click();
     for id in ["figure-8", "first-election"] {
-        wait_for(&lab, &format!("[data-finished=true] > [data-testid=library-puzzle-{id}]"));
+        lab.find(format!("[data-finished=true] > [data-testid=library-puzzle-{id}]")).wait();
     }
     lab.assert_clean();
 }

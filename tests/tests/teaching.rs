@@ -1,6 +1,7 @@
 //! Browser tests of assignments, their results and the presenter window.
 
 use etcd_lab_tests::browser::{Key, LabPage};
+use etcd_lab_tests::locator::testid;
 use etcd_lab_tests::user::enter_ok;
 use serde_json::{Value, json};
 
@@ -13,26 +14,6 @@ fn sample_result(name: &str) -> Value {
     )
 }
 
-fn testid_selector(testid: &str) -> String {
-    format!("[data-testid={testid}]")
-}
-
-fn wait_for_element(lab: &LabPage, css: &str) {
-    lab.wait_until(css, || lab.count(css) > 0);
-}
-
-fn click(lab: &LabPage, testid: &str) {
-    wait_for_element(lab, &testid_selector(testid));
-    lab.click(&testid_selector(testid));
-}
-
-fn field_value(lab: &LabPage, testid: &str) -> String {
-    wait_for_element(lab, &testid_selector(testid));
-    let value =
-        lab.eval(&format!("return document.querySelector('{}').value", testid_selector(testid)));
-    value.as_str().expect("a value").into()
-}
-
 /// The value of an attribute for each matching element.
 fn attributes(lab: &LabPage, css: &str, name: &str) -> Value {
     lab.eval(&format!(
@@ -42,67 +23,61 @@ fn attributes(lab: &LabPage, css: &str, name: &str) -> Value {
 
 /// Assigns the first matching item with a limit of 7 minutes and no hints, and opens the link.
 fn assign_and_join(lab: &LabPage, item: &str) {
-    click(lab, "teach-button");
-    click(lab, "assign-button");
-    wait_for_element(lab, item);
-    click(lab, "assign-limit");
+    lab.id("teach-button").click();
+    lab.id("assign-button").click();
+    lab.find(item).wait();
+    lab.id("assign-limit").click();
     lab.type_keys("7");
-    click(lab, "assign-hints");
-    lab.click(item);
-    let link = field_value(lab, "assign-link");
+    lab.id("assign-hints").click();
+    lab.find(item).click();
+    let link = lab.id("assign-link").value();
     lab.open(&link[link.find('?').expect("a query")..]);
-    wait_for_element(lab, "dialog[open] [data-testid=assignment-open-1]");
-    assert_eq!(lab.text("dialog[open] [role=timer]"), "7:00 left");
+    lab.find("dialog[open] [data-testid=assignment-open-1]").wait();
+    assert_eq!(lab.find("dialog[open] [role=timer]").text(), "7:00 left");
 }
 
 #[test]
 fn an_assignment_counts_only_unaided_work_within_its_time() {
     let lab = LabPage::start();
-    let open_step =
-        |step: &str| wait_for_element(&lab, &format!("[data-step={step}] [data-met=false]"));
+    let open_step = |step: &str| lab.find(format!("[data-step={step}] [data-met=false]")).wait();
     lab.open("?lesson=v1&step=get");
     open_step("get");
     enter_ok(&lab, "etcdctl get name");
-    wait_for_element(&lab, "[data-passed=true]");
-    assign_and_join(&lab, &testid_selector("assign-v1"));
-    click(&lab, "assignment-open-1");
+    lab.find("[data-passed=true]").wait();
+    assign_and_join(&lab, &testid("assign-v1"));
+    lab.id("assignment-open-1").click();
     open_step("put");
     lab.reload();
     open_step("put");
-    let help = ["lesson-hint", "lesson-show", "lesson-skip", "lesson-print"]
-        .map(testid_selector)
-        .join(", ");
-    assert_eq!(lab.count(&format!("{help}, .handout .solutions")), 0);
-    click(&lab, "present");
-    wait_for_element(&lab, &testid_selector("present-bar"));
+    let help = ["lesson-hint", "lesson-show", "lesson-skip", "lesson-print"].map(testid).join(", ");
+    assert_eq!(lab.find(format!("{help}, .handout .solutions")).count(), 0);
+    lab.id("present").click();
+    lab.id("present-bar").wait();
     lab.type_keys(Key::Right);
     lab.type_keys(Key::Escape);
-    wait_for_element(&lab, "[data-presenting=false]");
+    lab.find("[data-presenting=false]").wait();
     // The presenter's key would have made this a step with help.
     enter_ok(&lab, "etcdctl put name Alice");
-    click(&lab, "lesson-next");
+    crate::lessons::next_step(&lab);
     open_step("get");
     lab.eval("const now = Date.now; Date.now = () => now() + 8 * 60000");
-    wait_for_element(&lab, "dialog[open] [data-testid=assignment-name]");
+    lab.find("dialog[open] [data-testid=assignment-name]").wait();
     lab.exec_api("etcdctl get name");
-    wait_for_element(&lab, "[data-step=get][data-passed=true]");
-    click(&lab, "assignment-name");
+    lab.find("[data-step=get][data-passed=true]").wait();
+    lab.id("assignment-name").click();
     lab.type_keys("A");
-    let code = field_value(&lab, "assignment-code");
-    click(&lab, "assignment-leave");
-    lab.wait_until("no assignment", || lab.count(&testid_selector("assignment-bar")) == 0);
-    click(&lab, "teach-button");
-    click(&lab, "results-button");
-    wait_for_element(&lab, &testid_selector("results-paste"));
-    lab.clear_and_type(
-        &testid_selector("results-paste"),
-        &format!("Hi,\n> {}\n> {} Bye", &code[..40], &code[40..]),
-    );
-    click(&lab, "results-add");
-    wait_for_element(&lab, "[data-testid=results-row][data-name=A]");
+    let code = lab.id("assignment-code").value();
+    lab.id("assignment-leave").click();
+    lab.id("assignment-bar").wait_until_gone();
+    lab.id("teach-button").click();
+    lab.id("results-button").click();
+    lab.id("results-paste").wait();
+    lab.id("results-paste").fill(&format!("Hi,\n> {}\n> {} Bye", &code[..40], &code[40..]));
+    lab.id("results-add").click();
+    lab.find("[data-testid=results-row][data-name=A]").wait();
     let outcomes = attributes(&lab, "[data-name=A] [data-outcome]", "data-outcome");
     assert_eq!([&outcomes[0], &outcomes[1]], [&json!("alone"), &json!("not-done")]);
-    assert!(lab.text("[data-name=A]").contains("7:00"));
+    assert!(lab.find("[data-name=A]").text().contains("7:00"));
     lab.assert_clean();
 }
 
@@ -111,53 +86,53 @@ fn an_assigned_exam_runs_with_the_assignments_limit() {
     let lab = LabPage::start();
     lab.open("?seed=1");
     assign_and_join(&lab, "[data-testid^=assign-exam-]");
-    click(&lab, "assignment-open-1");
-    wait_for_element(&lab, "[data-testid=exam][data-phase=ready]");
-    assert_eq!(lab.text(&testid_selector("exam-clock")), "7:00");
-    click(&lab, "exam-start");
-    wait_for_element(&lab, "[data-testid=exam][data-phase=running]");
+    lab.id("assignment-open-1").click();
+    lab.find("[data-testid=exam][data-phase=ready]").wait();
+    assert_eq!(lab.id("exam-clock").text(), "7:00");
+    lab.id("exam-start").click();
+    lab.find("[data-testid=exam][data-phase=running]").wait();
     lab.eval("const now = Date.now; Date.now = () => now() + 8 * 60000");
-    wait_for_element(&lab, "[data-testid=exam][data-phase=ended]");
-    wait_for_element(&lab, "dialog[open] [data-testid=assignment-name]");
-    assert!(lab.text(&testid_selector("assignment-item-1")).contains("0 of 100 points"));
-    assert_eq!(lab.count(&testid_selector("exam-retake")), 0);
+    lab.find("[data-testid=exam][data-phase=ended]").wait();
+    lab.find("dialog[open] [data-testid=assignment-name]").wait();
+    assert!(lab.id("assignment-item-1").text().contains("0 of 100 points"));
+    assert_eq!(lab.id("exam-retake").count(), 0);
 }
 
 #[test]
 fn a_second_learner_starts_afresh_and_the_first_finds_their_result_by_name() {
     let lab = LabPage::start();
     lab.open("?seed=1");
-    assign_and_join(&lab, &testid_selector("assign-v1"));
+    assign_and_join(&lab, &testid("assign-v1"));
     let link = lab.eval("return location.search").as_str().expect("a query").to_string();
     let hand_in_as = |name: &str| {
-        click(&lab, "assignment-open-1");
-        wait_for_element(&lab, "[data-step=put] [data-met=false]");
-        click(&lab, "assignment-button");
-        click(&lab, "assignment-name");
+        lab.id("assignment-open-1").click();
+        lab.find("[data-step=put] [data-met=false]").wait();
+        lab.id("assignment-button").click();
+        lab.id("assignment-name").click();
         lab.type_keys(name);
-        click(&lab, "assignment-hand-in");
-        field_value(&lab, "assignment-code")
+        lab.id("assignment-hand-in").click();
+        lab.id("assignment-code").value()
     };
     let first = hand_in_as("Ann");
     // A write that the browser refuses is not reported as a copy.
     lab.eval("navigator.clipboard.writeText = () => (window.asked = Promise.reject(new Error()))");
-    click(&lab, "assignment-copy");
+    lab.id("assignment-copy").click();
     lab.await_promise("asked.catch(() => new Promise((go) => setTimeout(go, 200, true)))", vec![]);
-    assert_eq!(lab.text(&testid_selector("assignment-copy")), "Copy code");
-    click(&lab, "assignment-leave");
+    assert_eq!(lab.id("assignment-copy").text(), "Copy code");
+    lab.id("assignment-leave").click();
     lab.open(&link);
-    wait_for_element(&lab, "dialog[open] [data-testid=assignment-open-1]");
-    assert_eq!(field_value(&lab, "assignment-name"), "");
-    assert_eq!(lab.count(&testid_selector("assignment-code")), 0);
+    lab.find("dialog[open] [data-testid=assignment-open-1]").wait();
+    assert_eq!(lab.id("assignment-name").value(), "");
+    assert_eq!(lab.id("assignment-code").count(), 0);
     let second = hand_in_as("Bo");
     assert_ne!(first, second);
-    click(&lab, "assignment-new-learner");
-    lab.wait_until("a fresh start", || lab.count(&testid_selector("assignment-code")) == 0);
-    click(&lab, "assignment-earlier");
+    lab.id("assignment-new-learner").click();
+    lab.id("assignment-code").wait_until_gone();
+    lab.id("assignment-earlier").click();
     for (name, code) in [("ann", first), ("Bo", second)] {
-        lab.clear_and_type(&testid_selector("assignment-earlier-name"), name);
-        click(&lab, "assignment-earlier-open");
-        lab.wait_until(name, || field_value(&lab, "assignment-code") == code);
+        lab.id("assignment-earlier-name").fill(name);
+        lab.id("assignment-earlier-open").click();
+        lab.wait_until(name, || lab.id("assignment-code").value() == code);
     }
     lab.assert_clean();
 }
@@ -166,8 +141,8 @@ fn a_second_learner_starts_afresh_and_the_first_finds_their_result_by_name() {
 fn a_hundred_dropped_files_make_a_table_and_bad_ones_are_named() {
     let lab = LabPage::start();
     lab.open("?seed=1");
-    click(&lab, "teach-button");
-    wait_for_element(&lab, &testid_selector("results-button"));
+    lab.id("teach-button").click();
+    lab.id("results-button").wait();
     let script = "(async () => {
         const [codes, mail] = [args[0].trim().split('\\n'), args[1]];
         const altered = codes[1].replace(/(.{50})(.)/, (_, head, it) => head + (it == 'A' ? 'B' : 'A'));
@@ -181,19 +156,19 @@ fn a_hundred_dropped_files_make_a_table_and_bad_ones_are_named() {
         HTMLAnchorElement.prototype.click = () => {};
     })()";
     lab.await_promise(script, vec![sample_result("class.txt"), sample_result("mail.txt")]);
-    lab.wait_until("the rows", || lab.count(&testid_selector("results-row")) == 101);
+    lab.wait_until("the rows", || lab.id("results-row").count() == 101);
     let reasons =
         ["duplicate", "altered", "truncated", "not-a-result", "too-large", "other-assignment"];
     assert_eq!(attributes(&lab, "[data-reason]", "data-reason"), json!(reasons));
-    assert_eq!(lab.text("[data-reason=duplicate]"), "100.txt is a duplicate of 0.txt.");
-    click(&lab, "results-csv");
+    assert_eq!(lab.find("[data-reason=duplicate]").text(), "100.txt is a duplicate of 0.txt.");
+    lab.id("results-csv").click();
     let csv = lab.await_promise("saved.text()", vec![]);
     let lines: Vec<&str> = csv.as_str().expect("a text").lines().collect();
     assert!(lines.len() == 102 && lines[1].starts_with("\"'=1+1\","), "{:?}", &lines[..2]);
     lab.reload();
-    click(&lab, "teach-button");
-    click(&lab, "results-button");
-    lab.wait_until("the rows again", || lab.count(&testid_selector("results-row")) == 101);
+    lab.id("teach-button").click();
+    lab.id("results-button").click();
+    lab.wait_until("the rows again", || lab.id("results-row").count() == 101);
     lab.assert_clean();
 }
 
@@ -201,8 +176,8 @@ fn a_hundred_dropped_files_make_a_table_and_bad_ones_are_named() {
 fn results_are_read_from_a_zip_file_a_mail_and_html() {
     let lab = LabPage::start();
     lab.open("?seed=1");
-    click(&lab, "teach-button");
-    wait_for_element(&lab, &testid_selector("results-button"));
+    lab.id("teach-button").click();
+    lab.id("results-button").wait();
     let root = std::env::var("CARGO_MANIFEST_DIR").expect("cargo sets it");
     let read = |name: &str| {
         std::fs::read(format!("{root}/../crates/course/classroom/tests/data/{name}")).unwrap()
@@ -217,11 +192,11 @@ fn results_are_read_from_a_zip_file_a_mail_and_html() {
         document.querySelector('.library').dispatchEvent(drop);
     })()";
     lab.await_promise(script, vec![json!(files)]);
-    lab.wait_until("the rows", || lab.count(&testid_selector("results-row")) == 7);
+    lab.wait_until("the rows", || lab.id("results-row").count() == 7);
     // The mail and the HTML each repeat a result of the zip file.
     let reasons = ["duplicate", "duplicate", "damaged-archive"];
     assert_eq!(attributes(&lab, "[data-reason]", "data-reason"), json!(reasons));
-    assert_eq!(lab.text("[data-reason=duplicate] b"), "attach.eml/r.txt");
+    assert_eq!(lab.find("[data-reason=duplicate] b").text(), "attach.eml/r.txt");
     lab.assert_clean();
 }
 
@@ -229,17 +204,15 @@ fn results_are_read_from_a_zip_file_a_mail_and_html() {
 fn the_presenter_window_drives_the_lesson_and_a_blocked_one_is_reported() {
     let lab = LabPage::start();
     lab.open("?lesson=v1");
-    wait_for_element(&lab, "[data-step=put] [data-met=false]");
-    click(&lab, "present");
+    lab.find("[data-step=put] [data-met=false]").wait();
+    lab.id("present").click();
     lab.eval("window.realOpen = window.open; window.open = () => null");
-    click(&lab, "presenter-button");
-    wait_for_element(&lab, ".banner .notice");
-    assert!(lab.text(".banner .notice").contains("pop-ups"));
+    lab.id("presenter-button").click();
+    lab.find(".banner .notice").wait();
+    assert!(lab.find(".banner .notice").text().contains("pop-ups"));
     lab.eval("window.open = (...args) => window.second = realOpen(...args)");
-    click(&lab, "presenter-button");
-    let find = |testid: &str| {
-        format!("window.second?.document.querySelector('{}')", testid_selector(testid))
-    };
+    lab.id("presenter-button").click();
+    let find = |id: &str| format!("window.second?.document.querySelector('{}')", testid(id));
     let wait_for_text = |testid: &str, text: &str| {
         lab.wait_until(text, || lab.eval(&format!("return {}?.textContent", find(testid))) == text);
     };
@@ -247,11 +220,11 @@ fn the_presenter_window_drives_the_lesson_and_a_blocked_one_is_reported() {
     wait_for_text("presenter-next", "Next: run the solution");
     let press = format!("const it = {}; it.click(); return it.textContent", find("presenter-next"));
     lab.wait_until("the step's last slide", || lab.eval(&press) == "Next: go to the next step");
-    wait_for_element(&lab, "[data-lesson=v1][data-step=get]");
+    lab.find("[data-lesson=v1][data-step=get]").wait();
     wait_for_text("presenter-solution", "etcdctl get name");
     assert_eq!(lab.eval("return typeof second.etcdlab"), "undefined");
     lab.reload();
-    wait_for_element(&lab, "[data-presenting=true]");
+    lab.find("[data-presenting=true]").wait();
     lab.eval("window.second = open('', 'etcd-lab-presenter')");
     wait_for_text("presenter-solution", "etcdctl get name");
     lab.eval("second.close()");

@@ -1,6 +1,7 @@
 //! Browser tests of the timeline: rewinding, stepping backwards, branches and their comparison.
 
 use etcd_lab_tests::browser::{Key, LabPage};
+use etcd_lab_tests::locator::testid;
 use etcd_lab_tests::user::{self, tab_to, wait_for_leader, wait_for_new_leader};
 use serde_json::{Value, json};
 
@@ -13,10 +14,6 @@ struct LeaderKillSession {
     end_ms: u64,
     /// The trace hash at the end.
     hash: String,
-}
-
-fn testid_selector(testid: &str) -> String {
-    format!("[data-testid={testid}]")
 }
 
 fn time_ms(lab: &LabPage) -> u64 {
@@ -32,12 +29,12 @@ fn kill_the_leader(lab: &LabPage) -> LeaderKillSession {
     let end_ms = 2 * kill_ms;
     lab.act(json!({"kind": "seek", "time_ms": kill_ms}));
     let first_leader = wait_for_leader(lab);
-    lab.click(&testid_selector("kill-leader"));
+    lab.id("kill-leader").click();
     lab.wait_for("the click to resume time", |state| state["held"] == false);
     lab.act(json!({"kind": "run", "until_ms": end_ms}));
     wait_for_new_leader(lab, &first_leader);
     let is_drawn = format!("{SLIDER}[aria-valuemax='{end_ms}'] [data-kind=fault]");
-    lab.wait_until("the fault's marker", || lab.count(&is_drawn) == 1);
+    lab.wait_until("the fault's marker", || lab.find(&is_drawn).count() == 1);
     LeaderKillSession { first_leader, kill_ms, end_ms, hash: lab.trace_hash() }
 }
 
@@ -70,7 +67,8 @@ fn drag(lab: &LabPage, is_touch: bool, points: &[Value]) {
 /// Waits until both sides of the comparison show the session's time.
 fn wait_for_equal_clocks(lab: &LabPage) {
     lab.wait_until("both sides at the same time", || {
-        lab.count(&format!("[data-testid=comparison-side][data-time-ms='{}']", time_ms(lab))) == 2
+        lab.find(format!("[data-testid=comparison-side][data-time-ms='{}']", time_ms(lab))).count()
+            == 2
     });
 }
 
@@ -78,10 +76,11 @@ fn wait_for_equal_clocks(lab: &LabPage) {
 fn check_outcomes(lab: &LabPage, first: &str, end_ms: u64, hash: &str) {
     lab.act(json!({"kind": "run", "until_ms": end_ms + 500}));
     wait_for_equal_clocks(lab);
-    let side = |name: &str| lab.text(&format!("[data-testid=comparison-side][data-name={name}]"));
+    let side =
+        |name: &str| lab.find(format!("[data-testid=comparison-side][data-name={name}]")).text();
     assert!(side("A").contains(&format!("A: kill {first}")), "{}", side("A"));
     assert!(side("B").contains(&format!("B: partition {first}")), "{}", side("B"));
-    let down = |name: &str| lab.count(&format!(".comparison [data-name={name}] .disc.down"));
+    let down = |name: &str| lab.find(format!(".comparison [data-name={name}] .disc.down")).count();
     assert_eq!((down("A"), down("B")), (1, 0));
     lab.act(json!({"kind": "seek", "time_ms": end_ms, "branch": "A"}));
     assert_eq!(lab.trace_hash(), hash, "the branch changed its parent");
@@ -107,18 +106,20 @@ fn rewind_and_compare_with_a_pointer(is_touch: bool) {
             .as_u64()
             .is_some_and(|time_ms| time_ms.abs_diff(end_ms * 4 / 10) < end_ms / 100)
     });
-    lab.wait_until("the way back", || lab.count("[data-testid=back-to-now]:not([hidden])") == 1);
-    assert_eq!(lab.count("[data-kind=fault]"), 1, "the future stays on the timeline");
+    lab.wait_until("the way back", || {
+        lab.find("[data-testid=back-to-now]:not([hidden])").count() == 1
+    });
+    assert_eq!(lab.find("[data-kind=fault]").count(), 1, "the future stays on the timeline");
 
     press("[data-kind=fault]");
     lab.wait_until("the moment before the kill", || time_ms(&lab) == kill_ms);
     user::wait_for_status(&lab, &first_leader, "running");
-    press(&testid_selector("split"));
+    press(&testid("split"));
     lab.wait_for("time to run in a new branch", |it| it["branch"] == "B" && it["held"] == false);
-    lab.wait_until("the divider", || lab.count(&testid_selector("fork-divider")) == 1);
+    lab.wait_until("the divider", || lab.id("fork-divider").count() == 1);
     let divider = lab.eval("return document.querySelector('.fork-divider').textContent");
     assert_eq!(divider, format!("rewound to {}.000 s, new branch B", kill_ms / 1000));
-    press(&testid_selector("compare"));
+    press(&testid("compare"));
     check_outcomes(&lab, &first_leader, end_ms, &hash);
 }
 
@@ -151,7 +152,7 @@ fn the_keyboard_rewinds_branches_and_compares() {
         ["m1", "m2", "m3"].into_iter().filter(|it| *it != first_leader).collect();
     lab.type_keys("/");
     user::enter_ok(&lab, &format!("lab cut '{first_leader}|{}'", others.join(",")));
-    assert_eq!(lab.text(&testid_selector("terminal-branch")), "branch B");
+    assert_eq!(lab.id("terminal-branch").text(), "branch B");
     tab_to(&lab, SLIDER);
     lab.type_keys("B");
     check_outcomes(&lab, &first_leader, end_ms, &hash);

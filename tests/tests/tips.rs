@@ -6,8 +6,8 @@ use etcd_lab_tests::user::{console_blocks, enter_line, enter_ok, wait_for_leader
 /// Clicks the newest element with this test id, once there is one.
 fn click_newest(lab: &LabPage, testid: &str) {
     let css = format!("li.block:last-child [data-testid={testid}]");
-    lab.wait_until(testid, || lab.count(&css) > 0);
-    lab.click(&css);
+    lab.find(&css).wait();
+    lab.find(&css).click();
 }
 
 fn wait_for_output(lab: &LabPage, text: &str) {
@@ -19,9 +19,9 @@ fn wait_for_output(lab: &LabPage, text: &str) {
 #[test]
 fn a_v2_command_opens_its_cluster_and_the_way_back_survives_a_reload() {
     let lab = LabPage::start();
-    lab.open("?view=simple");
+    lab.open("");
     enter_line(&lab, "etcdctl set /mine kept");
-    let link = lab.attribute("li.block:last-child [data-testid=tip-manual]", "href");
+    let link = lab.find("li.block:last-child [data-testid=tip-manual]").attribute("href");
     // WebKit's driver returns the absolute address.
     assert!(link.expect("a link").ends_with("manual/errors.html#unknown-command"));
     click_newest(&lab, "tip-run");
@@ -33,11 +33,11 @@ fn a_v2_command_opens_its_cluster_and_the_way_back_survives_a_reload() {
     assert_eq!(enter_ok(&lab, "etcdctl get /mine"), "");
 
     lab.reload();
-    lab.click("[data-testid=way-back]");
+    lab.id("way-back").click();
     wait_for_output(&lab, "invalid json");
     assert_eq!(enter_ok(&lab, "etcdctl get /mine"), "/mine\nkept\n");
-    lab.click("[data-testid=way-back-close]");
-    lab.wait_until("no way back", || lab.count("[data-testid=way-back]") == 0);
+    lab.id("way-back-close").click();
+    lab.id("way-back").wait_until_gone();
     lab.assert_clean();
 }
 
@@ -47,38 +47,38 @@ fn a_tip_in_a_lesson_offers_no_other_cluster() {
     for (query, offers) in [("?seed=1", 1), ("?lesson=v1", 0)] {
         lab.open(query);
         enter_line(&lab, "systemctl status etcd");
-        lab.wait_until("the tip", || lab.count(".teacher") == 1);
-        assert_eq!(lab.count("[data-testid=tip-open]"), offers, "{query}");
+        lab.wait_until("the tip", || lab.find(".teacher").count() == 1);
+        assert_eq!(lab.id("tip-open").count(), offers, "{query}");
     }
-    assert_eq!(lab.count("[data-testid=registry-map]"), 0);
+    assert_eq!(lab.id("registry-map").count(), 0);
     lab.assert_clean();
 }
 
 #[test]
 fn the_registry_tab_downloads_kubernetes_when_pointed_at_and_opens_it() {
     let lab = LabPage::start();
-    lab.open("?view=simple");
+    lab.open("");
     wait_for_leader(&lab);
-    lab.click("[data-testid=registry-map]");
-    lab.wait_until("the offer", || lab.count("[data-testid=registry-open]") == 1);
+    lab.id("registry-map").click();
+    lab.wait_until("the offer", || lab.id("registry-open").count() == 1);
     let has_kubernetes =
         || lab.requested_files().iter().any(|it| it.contains("kube") && it.ends_with(".wasm"));
     assert!(!has_kubernetes());
     lab.eval("document.querySelector('[data-testid=registry-open]').dispatchEvent(new PointerEvent('pointerenter'))");
     lab.wait_until("the download", has_kubernetes);
 
-    lab.click("[data-testid=registry-open]");
-    lab.wait_until("the keys", || lab.count(".tree-row") > 10);
+    lab.id("registry-open").click();
+    lab.wait_until("the keys", || lab.find(".tree-row").count() > 10);
     enter_ok(&lab, "kubectl create namespace mine");
-    assert_eq!(lab.count("[data-testid=registry-map][aria-pressed=true]"), 1);
+    assert_eq!(lab.find("[data-testid=registry-map][aria-pressed=true]").count(), 1);
 
     // A second visit finds the work of the first.
-    lab.click("[data-testid=way-back]");
-    lab.wait_until("the plain cluster", || lab.count("[data-testid=view-cluster]") == 1);
-    lab.click("[data-testid=share-button]");
+    lab.id("way-back").click();
+    lab.wait_until("the plain cluster", || lab.id("view-cluster").count() == 1);
+    lab.id("share-button").click();
     lab.wait_until("the scene's title", || {
-        lab.count("[data-testid=stored-resume]") > 0
-            && lab.text("[data-testid=stored-sessions]").contains("kubeadm cluster")
+        lab.id("stored-resume").count() > 0
+            && lab.id("stored-sessions").text().contains("kubeadm cluster")
     });
     lab.type_keys(Key::Escape);
     enter_line(&lab, "kubectl get namespaces");
@@ -91,10 +91,10 @@ fn the_registry_tab_downloads_kubernetes_when_pointed_at_and_opens_it() {
 fn the_cluster_menu_switches_v2_on() {
     let lab = LabPage::start();
     lab.open("?seed=1");
-    lab.click("[data-testid=door-button]");
-    lab.wait_until("the switch", || lab.count("[data-testid=door-v2]:enabled") == 1);
-    lab.click("[data-testid=door-v2]");
-    lab.click("[data-testid=new-cluster]");
+    lab.id("door-button").click();
+    lab.wait_until("the switch", || lab.find("[data-testid=door-v2]:enabled").count() == 1);
+    lab.id("door-v2").click();
+    lab.id("new-cluster").click();
     assert_eq!(enter_ok(&lab, "sleep 1; ETCDCTL_API=2 etcdctl set /a b"), "b\n");
     lab.assert_clean();
 }

@@ -5,24 +5,19 @@ use frame::board::whiteboard::{Answers, Question};
 use serde_json::json;
 
 use crate::gallery::find_overflows;
-use crate::puzzles::{click_move, testid, wait_for, wait_for_moves};
+use crate::puzzles::{click_move, wait_for_moves};
 
 const FIGURE_7: &str = "1,1,1,4,4,5,5,6,6,6,leader/1,1,1,4,4,5,5,6,6/1,1,1,4/1,1,1,4,4,5,5,6,6,6,6/\
                         1,1,1,4,4,5,5,6,6,6,7,7/1,1,1,4,4,4,4/1,1,1,2,2,2,3,3,3,3,3";
 
-fn value(lab: &LabPage, id: &str) -> String {
-    let value = lab.eval(&format!("return document.querySelector('{}').value", testid(id)));
-    value.as_str().expect("a field").into()
-}
-
 fn wait_for_text(lab: &LabPage, text: &str) {
-    wait_for(lab, &testid("whiteboard-text"));
-    lab.wait_until(text, || value(lab, "whiteboard-text") == text);
+    lab.id("whiteboard-text").wait();
+    lab.wait_until(text, || lab.id("whiteboard-text").value() == text);
 }
 
 fn open_link(lab: &LabPage, id: &str) {
-    wait_for(lab, &testid(id));
-    let link = value(lab, id);
+    lab.id(id).wait();
+    let link = lab.id(id).value();
     lab.open(&link[link.find('?').expect("a query")..]);
 }
 
@@ -31,46 +26,49 @@ fn logs_are_drawn_answered_and_played_and_survive_a_reload() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?logs=1%202+/+1+x");
-    wait_for(&lab, &testid("whiteboard-error"));
-    assert!(lab.text(&testid("whiteboard-error")).starts_with("Word 2 in the log of m2, 'x',"));
+    lab.id("whiteboard-error").wait();
+    assert!(lab.id("whiteboard-error").text().starts_with("Word 2 in the log of m2, 'x',"));
     lab.open("?logs=1+2/1+2/1");
     wait_for_text(&lab, "1 2 / 1 2 / 1");
-    lab.click("[data-place=m3-2]");
-    lab.click(&testid("whiteboard-term-up"));
+    lab.find("[data-place=m3-2]").click();
+    lab.id("whiteboard-term-up").click();
     wait_for_text(&lab, "1 2 / 1 2 / 1 3");
-    lab.click(&testid("whiteboard-hide"));
-    wait_for(&lab, "[data-testid=whiteboard-verdict][hidden]");
+    lab.id("whiteboard-hide").click();
+    lab.find("[data-testid=whiteboard-verdict][hidden]").wait();
     lab.reload();
     wait_for_text(&lab, "1 2 / 1 2 / 1 3");
-    lab.click(&testid("whiteboard-make"));
-    wait_for(&lab, &testid("question-link"));
-    assert_eq!(lab.count(".logs .safe, .logs .chip"), 0);
-    lab.click(&testid("whiteboard-hide"));
-    lab.wait_until("no questions", || lab.count(&testid("question-link")) == 0);
-    lab.click(&testid("whiteboard-hide"));
-    wait_for(&lab, &testid("whiteboard-show-loss"));
-    let answers = lab.text(&testid("whiteboard-answers"));
+    lab.id("whiteboard-make").click();
+    lab.id("question-link").wait();
+    assert_eq!(lab.find(".logs .safe, .logs .chip").count(), 0);
+    lab.id("whiteboard-hide").click();
+    lab.id("question-link").wait_until_gone();
+    lab.id("whiteboard-hide").click();
+    lab.id("whiteboard-show-loss").wait();
+    let answers = lab.id("whiteboard-answers").text();
     assert!(answers.contains("Yes. m3 lacks it, and can win with the votes of m1."), "{answers}");
-    lab.click(&testid("whiteboard-show-loss"));
+    lab.id("whiteboard-show-loss").click();
     for moves in 0..3 {
         wait_for_moves(&lab, moves);
-        lab.click(&testid("plan-next"));
+        lab.id("plan-next").click();
     }
     wait_for_moves(&lab, 3);
     for (key, moves) in [(Key::Left, 2), (Key::Right, 3)] {
         lab.type_keys(key);
         wait_for_moves(&lab, moves);
     }
-    assert_eq!([lab.count(".logs .term-2"), lab.count(".logs .replaced-term")], [0, 2]);
-    lab.click(&testid("whiteboard-moves"));
-    wait_for(&lab, ".board-member text.term-3");
-    assert_eq!(lab.count(".board-member text.term-2"), 0);
+    assert_eq!(
+        [lab.find(".logs .term-2").count(), lab.find(".logs .replaced-term").count()],
+        [0, 2]
+    );
+    lab.id("whiteboard-moves").click();
+    lab.find(".board-member text.term-3").wait();
+    assert_eq!(lab.find(".board-member text.term-2").count(), 0);
     lab.eval("history.back()");
     wait_for_text(&lab, "1 2 / 1 2 / 1 3");
-    lab.click("[data-place=m1-1]");
-    lab.click(&testid("whiteboard-term-up"));
-    wait_for(&lab, "[data-invariant=log-matching]");
-    assert_eq!(lab.count("[data-testid=whiteboard-play]:disabled"), 1);
+    lab.find("[data-place=m1-1]").click();
+    lab.id("whiteboard-term-up").click();
+    lab.find("[data-invariant=log-matching]").wait();
+    assert_eq!(lab.find("[data-testid=whiteboard-play]:disabled").count(), 1);
     lab.assert_clean();
 }
 
@@ -80,8 +78,8 @@ fn pasted_logs_get_a_history_and_only_certain_answers_are_marked() {
     lab.resize(1366, 768);
     lab.open("?logs=S1:+1;+S2:+1,2;+S3:+1,3");
     wait_for_text(&lab, "S1: 1 / S2: 1 2 / S3: 1 3");
-    wait_for(&lab, "[data-can-happen=yes]");
-    lab.click(&testid("whiteboard-show-history"));
+    lab.find("[data-can-happen=yes]").wait();
+    lab.id("whiteboard-show-history").click();
     let question = Question::from_id("logs-show_1_1-2_1-3").expect("a question");
     let count = question.to_puzzle().solution.len();
     for moves in 0..count {
@@ -89,14 +87,17 @@ fn pasted_logs_get_a_history_and_only_certain_answers_are_marked() {
         lab.type_keys(Key::Right);
     }
     wait_for_moves(&lab, count);
-    assert_eq!([1, 2, 3].map(|term| lab.count(&format!(".logs text.term-{term}"))), [3, 1, 1]);
+    assert_eq!(
+        [1, 2, 3].map(|term| lab.find(format!(".logs text.term-{term}")).count()),
+        [3, 1, 1]
+    );
 
     for (logs, outcome) in [("1-1_1-2_1-3", "right"), ("1-3-c1_1-3_2", "unmarked")] {
         lab.open(&format!("?puzzle=logs-violation_{logs}"));
-        wait_for(&lab, "[data-option='0']");
-        lab.click("[data-option='0']");
-        lab.click(&testid("question-check"));
-        wait_for(&lab, &format!("[data-testid=question][data-outcome={outcome}]"));
+        lab.find("[data-option='0']").wait();
+        lab.find("[data-option='0']").click();
+        lab.id("question-check").click();
+        lab.find(format!("[data-testid=question][data-outcome={outcome}]")).wait();
     }
     lab.assert_clean();
 }
@@ -126,7 +127,7 @@ fn figure_7_fits_the_board_and_its_labels_stay_above_their_cells() {
     let lab = LabPage::start();
     for language in ["en", "de", "zh"] {
         lab.open(&format!("?logs={FIGURE_7}&language={language}"));
-        wait_for(&lab, &testid("whiteboard-play"));
+        lab.id("whiteboard-play").wait();
         for is_played in [false, true] {
             for (width, height) in [(390, 844), (1920, 1080), (1000, 700), (1366, 768)] {
                 lab.resize(width, height);
@@ -134,7 +135,7 @@ fn figure_7_fits_the_board_and_its_labels_stay_above_their_cells() {
                 assert!(!is_played || lab.eval(MISALIGNED) == json!([7, 0]), "{width} px");
             }
             if !is_played {
-                lab.click(&testid("whiteboard-play"));
+                lab.id("whiteboard-play").click();
                 wait_for_moves(&lab, 0);
             }
         }
@@ -154,60 +155,60 @@ fn a_teachers_questions_are_assigned_and_answered_by_moves_or_as_impossible() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?logs=1,2/1,2/1");
-    wait_for(&lab, &testid("whiteboard-make"));
-    lab.click(&testid("whiteboard-make"));
+    lab.id("whiteboard-make").wait();
+    lab.id("whiteboard-make").click();
     for (member, question) in [("m1", 1), ("m3", 2), ("m2", 2)] {
         if question == 2 {
             lab.eval("document.querySelector('dialog[open]').close()");
         }
-        lab.click(&format!("[data-place={member}-0]"));
-        lab.click(&format!("[data-question='{question}']"));
-        lab.click(&testid("question-assign"));
-        wait_for(&lab, &testid("assign-link"));
+        lab.find(format!("[data-place={member}-0]")).click();
+        lab.find(format!("[data-question='{question}']")).click();
+        lab.id("question-assign").click();
+        lab.id("assign-link").wait();
     }
-    lab.wait_until("three items", || lab.count("[data-testid=assign-items] li") == 3);
+    lab.wait_until("three items", || lab.find("[data-testid=assign-items] li").count() == 3);
     open_link(&lab, "assign-link");
     let open_item = |number: usize| {
-        if lab.count("dialog[open]") == 0 {
-            lab.click(&testid("assignment-button"));
+        if lab.find("dialog[open]").count() == 0 {
+            lab.id("assignment-button").click();
         }
-        wait_for(&lab, &format!("[data-testid=assignment-open-{number}]:enabled"));
-        lab.click(&testid(&format!("assignment-open-{number}")));
+        lab.find(format!("[data-testid=assignment-open-{number}]:enabled")).wait();
+        lab.id(&format!("assignment-open-{number}")).click();
     };
-    wait_for(&lab, "dialog[open]");
+    lab.find("dialog[open]").wait();
     open_item(1);
-    wait_for(&lab, "[data-option='0']");
+    lab.find("[data-option='0']").wait();
     for (option, outcome) in [(0, "wrong"), (1, "right")] {
-        lab.click(&format!("[data-option='{option}']"));
-        lab.click(&testid("question-check"));
-        wait_for(&lab, &format!("[data-testid=question][data-outcome={outcome}]"));
+        lab.find(format!("[data-option='{option}']")).click();
+        lab.id("question-check").click();
+        lab.find(format!("[data-testid=question][data-outcome={outcome}]")).wait();
     }
     open_item(2);
-    wait_for(&lab, &testid("puzzle-impossible"));
-    lab.click(&testid("puzzle-impossible"));
-    wait_for(&lab, &testid("puzzle-won"));
+    lab.id("puzzle-impossible").wait();
+    lab.id("puzzle-impossible").click();
+    lab.id("puzzle-won").wait();
     open_item(3);
-    wait_for(&lab, "[data-puzzle^=logs-elect-m2][data-verdict=open]");
+    lab.find("[data-puzzle^=logs-elect-m2][data-verdict=open]").wait();
     click_move(&lab, "lab elect m2 m3");
-    wait_for(&lab, "[data-verdict=won]");
-    lab.click(&testid("assignment-button"));
-    let count = |outcome: &str| lab.count(&format!("[data-item] [data-outcome={outcome}]"));
+    lab.find("[data-verdict=won]").wait();
+    lab.id("assignment-button").click();
+    let count = |outcome: &str| lab.find(format!("[data-item] [data-outcome={outcome}]")).count();
     lab.wait_until("the outcomes", || [count("helped"), count("alone")] == [1, 2]);
 
-    lab.click(&testid("assignment-name"));
+    lab.id("assignment-name").click();
     lab.type_keys("Ann");
-    lab.click(&testid("assignment-hand-in"));
-    wait_for(&lab, &testid("assignment-code"));
-    let code = value(&lab, "assignment-code");
+    lab.id("assignment-hand-in").click();
+    lab.id("assignment-code").wait();
+    let code = lab.id("assignment-code").value();
     lab.eval(&format!("sessionStorage.setItem('etcd-lab.results', '{code} mail')"));
     lab.open("?seed=2");
     for id in ["teach-button", "results-button", "results-by-step"] {
-        wait_for(&lab, &testid(id));
-        lab.click(&testid(id));
+        lab.id(id).wait();
+        lab.id(id).click();
     }
-    wait_for(&lab, &testid("results-answers"));
-    let wrong = lab.text("[data-testid=results-answers] [data-right=false]");
-    assert!(wrong.ends_with("m1") && lab.count("[data-right=true]") == 2, "{wrong}");
+    lab.id("results-answers").wait();
+    let wrong = lab.find("[data-testid=results-answers] [data-right=false]").text();
+    assert!(wrong.ends_with("m1") && lab.find("[data-right=true]").count() == 2, "{wrong}");
     lab.assert_clean();
 }
 
@@ -216,8 +217,8 @@ fn the_drill_gets_harder_and_counts_as_done() {
     let lab = LabPage::start();
     lab.open("?puzzle=logs-drill");
     for round in 0..8 {
-        wait_for(&lab, "[data-testid=question]:not([data-outcome])");
-        let id = lab.attribute(&testid("question"), "data-id").expect("an id");
+        lab.find("[data-testid=question]:not([data-outcome])").wait();
+        let id = lab.id("question").attribute("data-id").expect("an id");
         let question = Question::from_id(&id).expect("a question");
         assert_eq!(question.logs.0.len(), [3, 3, 5, 7][round / 2]);
         let (_, right) = draw::whiteboard::options(
@@ -225,11 +226,11 @@ fn the_drill_gets_harder_and_counts_as_done() {
             question.kind,
             &draw::Language::default(),
         );
-        right.iter().for_each(|option| lab.click(&format!("[data-option='{option}']")));
-        lab.click(&testid("question-check"));
-        wait_for(&lab, "[data-outcome=right]");
-        lab.click(&testid("question-next"));
+        right.iter().for_each(|option| lab.find(format!("[data-option='{option}']")).click());
+        lab.id("question-check").click();
+        lab.find("[data-outcome=right]").wait();
+        lab.id("question-next").click();
     }
-    wait_for(&lab, "[data-testid=question-score].good");
+    lab.find("[data-testid=question-score].good").wait();
     lab.assert_clean();
 }

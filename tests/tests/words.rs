@@ -128,14 +128,14 @@ impl PageAudit<'_> {
 
     /// Checks the current state of the page. On a phone, checks every pane.
     fn check_page(&mut self, when: &str) {
-        let tabs = if self.is_phone { self.lab.count("nav.tabs button:not(.reveal)") } else { 1 };
+        let tabs = if self.is_phone { self.lab.find("nav.tabs button").count() } else { 1 };
         for tab in 1..=tabs {
             if self.is_phone {
                 let press =
                     format!("document.querySelectorAll('nav.tabs button')[{}].click()", tab - 1);
                 self.lab.eval(&press);
                 let is_shown = format!("nav.tabs button:nth-child({tab})[aria-current]");
-                self.lab.wait_until("the pane", || self.lab.count(&is_shown) == 1);
+                self.lab.wait_until("the pane", || self.lab.find(&is_shown).count() == 1);
             }
             self.check_pane(when);
         }
@@ -148,14 +148,6 @@ impl PageAudit<'_> {
         }
         self.problems.extend(found.into_iter().map(|text| format!("{when}: {text}")));
     }
-
-    fn click(&self, testid: &str) {
-        self.lab.eval(&format!("document.querySelector('[data-testid={testid}]').click()"));
-    }
-
-    fn wait_for_element(&self, css: &str) {
-        self.lab.wait_until(css, || self.lab.count(css) > 0);
-    }
 }
 
 /// Visits every state of the page.
@@ -167,37 +159,37 @@ fn audit_all_states(audit: &mut PageAudit) {
     audit_key_panel(audit);
     audit_dialogs(audit);
     lab.open("?lesson=v1&language=en-XA");
-    audit.wait_for_element("[data-testid=lesson-goals] li");
+    audit.lab.find("[data-testid=lesson-goals] li").wait();
     for _ in 0..2 {
-        audit.click("lesson-hint");
+        audit.lab.id("lesson-hint").dispatch_click();
     }
     audit.check_page("lesson");
-    audit.click("predict-option");
+    audit.lab.id("predict-option").dispatch_click();
     lab.exec_api("etcdctl put name Alice");
-    audit.wait_for_element("[data-passed=true] [data-testid=lesson-next]");
+    audit.lab.find("[data-passed=true] [data-testid=lesson-next]").wait();
     audit.check_page("step passed");
     lab.open("?lesson=v1&step=end&language=en-XA");
-    audit.wait_for_element("[data-testid=quiz-option]");
+    audit.lab.find("[data-testid=quiz-option]").wait();
     lab.eval(
         "document.querySelectorAll('.options li:first-child button').forEach((b) => b.click())",
     );
-    audit.wait_for_element("[data-testid=quiz-result]:not([hidden])");
+    audit.lab.find("[data-testid=quiz-result]:not([hidden])").wait();
     audit.check_page("quiz");
-    audit.click("lesson-leave");
-    audit.wait_for_element("[data-testid=catalogue] li");
+    audit.lab.id("lesson-leave").dispatch_click();
+    audit.lab.find("[data-testid=catalogue] li").wait();
     audit.check_page("catalogue");
     lab.open("?drill=put-value&seed=77&language=en-XA");
-    audit.wait_for_element("[data-testid=drill-goals] li");
-    audit.click("drill-hint");
-    audit.wait_for_element("[data-testid=drill-solution]:not(:disabled)");
-    audit.click("drill-solution");
+    audit.lab.find("[data-testid=drill-goals] li").wait();
+    audit.lab.id("drill-hint").dispatch_click();
+    audit.lab.find("[data-testid=drill-solution]:not(:disabled)").wait();
+    audit.lab.id("drill-solution").dispatch_click();
     audit.check_page("drill");
     lab.open("?seed=1&language=en-XA");
-    audit.click("drills-button");
-    audit.wait_for_element("[data-testid=drill-next]");
+    audit.lab.id("drills-button").dispatch_click();
+    audit.lab.find("[data-testid=drill-next]").wait();
     audit.check_page("drills");
     lab.eval("etcdlabBoot.onfailure('\u{27e6}told\u{27e7}')");
-    audit.wait_for_element("[data-testid=fatal]");
+    audit.lab.find("[data-testid=fatal]").wait();
     audit.check_page("the end");
 }
 
@@ -216,7 +208,7 @@ fn audit_in_use(audit: &mut PageAudit) {
         "document.querySelector({}).dispatchEvent(new MouseEvent('click', {{bubbles: true}}))",
         json!(member_selector(&first))
     ));
-    audit.wait_for_element(".inspector .one");
+    audit.lab.find(".inspector .one").wait();
     audit.check_page("a member");
     lab.act(json!({"kind": "play"}));
     lab.act(json!({"kind": "start", "member": first}));
@@ -227,23 +219,23 @@ fn audit_in_use(audit: &mut PageAudit) {
 fn audit_key_panel(audit: &mut PageAudit) {
     let lab = audit.lab;
     lab.exec_api("etcdctl put /registry/minions/n1 x; etcdctl put /registry/leases/a/b y");
-    audit.click("side-keys");
-    audit.wait_for_element("[data-testid=keys-grid] [data-key=name]");
+    audit.lab.id("side-keys").dispatch_click();
+    audit.lab.find("[data-testid=keys-grid] [data-key=name]").wait();
     audit.check_pane("keys");
-    audit.click("keys-sorted");
+    audit.lab.id("keys-sorted").dispatch_click();
     lab.eval("document.querySelector('[data-testid=keys-grid] [data-key=name]').click()");
-    audit.wait_for_element("[data-testid=key-value]");
+    audit.lab.find("[data-testid=key-value]").wait();
     audit.check_pane("one key");
     lab.type_keys(Key::Escape);
-    audit.click("side-metrics");
-    audit.wait_for_element("[data-testid=chart] svg text");
-    audit.click("alerts-all");
-    audit.wait_for_element("[data-testid=alert][data-state=not-evaluated]");
+    audit.lab.id("side-metrics").dispatch_click();
+    audit.lab.find("[data-testid=chart] svg text").wait();
+    audit.lab.id("alerts-all").dispatch_click();
+    audit.lab.find("[data-testid=alert][data-state=not-evaluated]").wait();
     audit.check_pane("metrics");
-    audit.click("side-inside");
-    audit.wait_for_element("[data-testid=inside-space]");
+    audit.lab.id("side-inside").dispatch_click();
+    audit.lab.find("[data-testid=inside-space]").wait();
     audit.check_pane("inside");
-    audit.click("side-members");
+    audit.lab.id("side-members").dispatch_click();
 }
 
 fn audit_dialogs(audit: &mut PageAudit) {
@@ -255,29 +247,29 @@ fn audit_dialogs(audit: &mut PageAudit) {
         ("what is real", "[data-testid=honest-button]", "dialog[open] [data-testid=measure]"),
     ] {
         lab.eval(&format!("document.querySelector({}).click()", json!(open)));
-        audit.wait_for_element(selector);
+        audit.lab.find(selector).wait();
         audit.check_pane(name);
         lab.eval(close);
-        lab.wait_until("the dialog to close", || lab.count("dialog[open]") == 0);
+        lab.find("dialog[open]").wait_until_gone();
     }
     // On a phone, the console pane appears with the next render and can only then take the focus.
-    audit.click("console-input");
+    audit.lab.id("console-input").dispatch_click();
     lab.eval("document.querySelector('[data-testid=console-input]').focus()");
-    audit.wait_for_element("[data-testid=console-input]:focus");
+    audit.lab.find("[data-testid=console-input]:focus").wait();
     lab.type_keys(TypingData::from("etcdctl member ") + Key::Tab + Key::Tab);
-    audit.wait_for_element("[data-testid=completions] [role=option]");
+    audit.lab.find("[data-testid=completions] [role=option]").wait();
     audit.check_pane("completions");
     lab.type_keys(Key::Escape);
     lab.press_chord(Key::Control, "u");
     lab.type_keys(TypingData::from("vi notes.txt") + Key::Enter);
-    audit.wait_for_element("[data-testid=editor][open]");
+    audit.lab.find("[data-testid=editor][open]").wait();
     audit.check_pane("vi");
-    audit.click("editor-plain");
+    audit.lab.id("editor-plain").dispatch_click();
     lab.type_keys("x");
     lab.type_keys(Key::Escape);
-    audit.wait_for_element(".ask:not(:empty)");
+    audit.lab.find(".ask:not(:empty)").wait();
     audit.check_pane("editor");
-    audit.click("editor-close");
+    audit.lab.id("editor-close").dispatch_click();
 }
 
 #[test]
@@ -340,10 +332,10 @@ fn the_indexes_of_a_language_are_downloaded_when_it_is_chosen() {
         let prefix = format!("words/{language}.");
         BTreeSet::from_iter(lab.requested_files().into_iter().filter(|it| it.starts_with(&prefix)))
     };
-    lab.wait_until("German", || lab.count(&title("de")) > 0 && indexes("de").len() == 2);
+    lab.wait_until("German", || lab.find(title("de")).count() > 0 && indexes("de").len() == 2);
     assert_eq!(indexes("zh").len(), 0);
     select_language(&lab, "zh");
-    lab.wait_until("Chinese", || lab.count(&title("zh")) > 0 && indexes("zh").len() == 2);
+    lab.wait_until("Chinese", || lab.find(title("zh")).count() > 0 && indexes("zh").len() == 2);
     lab.assert_clean();
 }
 
@@ -359,32 +351,32 @@ fn the_chosen_language_applies_to_page_and_lessons_and_keeps_the_state() {
     enter_ok(&lab, "etcdctl put name Alice");
     select_language(&lab, "de");
     let button = "[data-testid=lessons-button]";
-    lab.wait_until("German", || lab.text(button) == "Lektionen");
-    lab.click("[data-testid=side-members]");
-    lab.wait_until("a German table", || lab.text("[data-testid=member-table]").contains("Rolle"));
+    lab.wait_until("German", || lab.find(button).text() == "Lektionen");
+    lab.id("side-members").click();
+    lab.wait_until("a German table", || lab.id("member-table").text().contains("Rolle"));
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n");
     assert_eq!(lab.state()["members"][0]["status"], json!("running"), "the API stays as it is");
     // The choice persists on the next visit and applies to a translated lesson.
     lab.open("?lesson=v1&step=get");
     let title = "[data-testid=lesson-title]";
-    lab.wait_until("the lesson", || lab.count("[data-testid=lesson-goals] li") > 0);
+    lab.find("[data-testid=lesson-goals] li").wait();
     assert_eq!(
-        (lab.text(button).as_str(), lab.text(title).as_str()),
+        (lab.find(button).text().as_str(), lab.find(title).text().as_str()),
         ("Lektionen", "Den Wert lesen")
     );
     enter_ok(&lab, "etcdctl get name");
-    lab.wait_until("the pass", || lab.count("[data-passed=true]") == 1);
+    lab.wait_until("the pass", || lab.find("[data-passed=true]").count() == 1);
     let before = console_blocks(&lab);
     select_language(&lab, "en");
-    lab.wait_until("English", || lab.text(title) == "Read it back");
+    lab.wait_until("English", || lab.find(title).text() == "Read it back");
     assert_eq!(
-        (console_blocks(&lab), lab.count("[data-passed=true]")),
+        (console_blocks(&lab), lab.find("[data-passed=true]").count()),
         (before, 1),
         "the step goes on"
     );
     // A language in the URL applies until the user selects another.
     lab.open("?seed=2&language=de");
-    lab.wait_until("German", || lab.text(button) == "Lektionen");
+    lab.wait_until("German", || lab.find(button).text() == "Lektionen");
     let link = lab.eval("return etcdlab.link()");
     assert!(link.as_str().is_some_and(|link| link.ends_with("&language=de")), "{link}");
     select_language(&lab, "en");
@@ -409,16 +401,16 @@ fn a_chinese_browser_gets_chinese_and_can_type_it_in_the_terminal_and_in_vi() {
         lab.call_cdp("Input.dispatchKeyEvent", json!({"type": "rawKeyDown", "key": "Enter"}));
         lab.call_cdp("Input.insertText", json!({"text": text}));
     };
-    lab.click("[data-testid=console-input]");
+    lab.id("console-input").click();
     lab.type_keys("vi ");
     compose("文件");
     lab.type_keys(Key::Enter);
-    lab.wait_until("vi", || lab.count(".ed-cursor") == 1);
+    lab.wait_until("vi", || lab.find(".ed-cursor").count() == 1);
     lab.type_keys("i");
     compose("你好");
     lab.type_keys(" a" + Key::Enter + "abc b" + Key::Escape + ":wq" + Key::Enter);
     lab.wait_until("the end of vi", || console_blocks(&lab)[0].status == Some(0));
     assert_eq!(enter_ok(&lab, "column -t 文件"), "你好  a\nabc   b\n");
-    assert_eq!(lab.text(".piece .double-width"), "你好");
+    assert_eq!(lab.find(".piece .double-width").text(), "你好");
     assert!(!lab.requested_files().iter().any(|it| it.contains("/de-") || it.contains(".de-")));
 }

@@ -136,7 +136,7 @@ fn in_a_single_worker_a_trap_kills_only_its_instance() {
     assert!(!without.contains_key("m2"), "{without:?}");
     assert_eq!((&after["m1"], &after["m3"]), (&before["m1"], &before["m3"]));
     assert_ne!(after["m2"].number, before["m2"].number);
-    assert_eq!(lab.count("[data-testid=fatal]"), 0);
+    assert_eq!(lab.id("fatal").count(), 0);
     assert_eq!(browser_workers(&lab).len(), 1);
 }
 

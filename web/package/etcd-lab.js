@@ -169,8 +169,8 @@ server.on('listening', () => {
     console.log(`Port ${options.port} on 127.0.0.1 is taken by another program: using ${chosen}.`);
   }
   const url = `http://127.0.0.1:${chosen}/`;
-  const firstPage = `${url}?view=simple&profile=3.7`;
-  console.log(`The lab runs at ${url}   (Ctrl-C ends it)\nStart at ${firstPage}`);
-  if (options.open) open(firstPage);
+
+  console.log(`The lab runs at ${url}   (Ctrl-C ends it)`);
+  if (options.open) open(url);
 });
 server.listen(port, '127.0.0.1');

@@ -54,12 +54,22 @@ function measureTerminal() {
   return [width / context.measureText('0').width, screen.clientHeight / parseFloat(style.lineHeight)].map(Math.floor);
 }
 
+/**
+ * Whether a control takes room but cannot be seen. A file input lies over its label.
+ * @type {(control: Element) => boolean}
+ */
+function isTransparent(control) {
+  if (control.closest(`svg, [data-figure], ${TERMINAL}, [type=file]`)) return false;
+  return control.checkVisibility({ visibilityProperty: true }) && !control.checkVisibility({ opacityProperty: true });
+}
+
 export function measure() {
   const scrolls = (/** @type {Element} */ it) =>
     it.scrollHeight > it.clientHeight + 8 && /auto|scroll/.test(getComputedStyle(it).overflowY) && !it.querySelector(TERMINAL);
   const main = document.querySelector('main');
   return {
     controls: [...document.querySelectorAll(CONTROLS)].filter((it) => isSeen(it)).map(nameOf),
+    transparent: [...document.querySelectorAll(CONTROLS)].filter(isTransparent).map(nameOf),
     words: findWords(),
     scrolling: [...document.querySelectorAll('*')].filter((it) => scrolls(it) && isSeen(it)).map(nameOf),
     terminal: measureTerminal(),

@@ -18,7 +18,7 @@ pub(super) const KUBERNETES_VIEWS: [&str; 4] =
     ["view-kubernetes", "registry-map", "registry-ledger", "registry-callers"];
 
 /// The screens that have one view and no tabs: a query, and a selector of the loaded view.
-pub(super) const SCREENS: [(&str, &str); 11] = [
+pub(super) const SCREENS: [(&str, &str); 18] = [
     ("puzzle=two-leaders", ".board[data-moves]"),
     ("puzzle=figure-8", ".board[data-moves]"),
     ("logs=1,2,4/1,2/1,2/1/1,3", ".whiteboard"),
@@ -26,7 +26,14 @@ pub(super) const SCREENS: [(&str, &str); 11] = [
     ("story=6", ".story svg"),
     ("story=membership-3", ".story svg"),
     ("story=registry-2", ".story .key-square"),
+    ("lessons", ".home-next"),
     ("practice", ".command-grid"),
+    ("practice=troubleshooting", ".card"),
+    ("practice=exams", ".card"),
+    ("practice=puzzles", ".card"),
+    ("teach", ".card"),
+    ("teach=assignments", ".assign-choices label"),
+    ("teach=results", ".results-inputs"),
     ("practice&drill=v3-from-set", "[data-drill]"),
     ("practice&drill=move-leader", "[data-drill]"),
     ("drill=who-leads", "[data-drill]"),
@@ -106,8 +113,6 @@ pub(super) struct Cluster {
 pub(super) struct Case {
     pub(super) place: Place,
     pub(super) cluster: Cluster,
-    /// Sessions take turns between the simple and the full view.
-    pub(super) is_simple: bool,
     pub(super) view: &'static str,
     pub(super) is_explained: bool,
     pub(super) window: (u32, u32),
@@ -122,7 +127,7 @@ impl Case {
         let case = Case {
             place: PLACES[place],
             cluster: CLUSTERS[cluster],
-            is_simple: (place + cluster) % 2 == 1,
+
             view: VIEWS.into_iter().chain(KUBERNETES_VIEWS).nth(view)?,
             is_explained: explanation == 1,
             window: WINDOWS[window],
@@ -139,12 +144,9 @@ impl Case {
 
     pub(super) fn name(&self) -> String {
         let Case { place, cluster, view, window: (width, _), language, theme, .. } = self;
-        let controls = if self.is_simple { "simple" } else { "full" };
+
         let explained = if self.is_explained { " explained" } else { "" };
-        format!(
-            "{place:?} {} {controls} {view}{explained} {width} {language} {theme}",
-            cluster.query
-        )
+        format!("{place:?} {} {view}{explained} {width} {language} {theme}", cluster.query)
     }
 }
 

@@ -1,13 +1,14 @@
-//! Every phase of a lesson, and a drill, measured by `calm.js` while a learner works through them.
+//! Every phase of a lesson, and drills, incidents and exams, measured by `calm.js`.
 
 use std::collections::BTreeSet;
+use test_support::sample;
 
 use etcd_lab_tests::browser::LabPage;
-use etcd_lab_tests::user::{dispatch_click, enter_line};
+use etcd_lab_tests::user::enter_line;
 use frame::{Lesson, LessonStep};
 use serde_json::{Value, json};
 
-use super::{Exhibit, finish, is_wanted, screenshot, wait_for};
+use super::{Exhibit, finish, is_wanted, screenshot};
 use crate::lessons::{
     answer_quiz, has_passed, sample_lessons, stored_progress, type_lines, wait_for_step,
 };
@@ -37,7 +38,9 @@ fn find_faults(seen: &Value) -> Vec<String> {
         Vec::from_iter(seen[name].as_array().expect(name).iter().filter_map(Value::as_str))
     };
     let mut faults = Vec::new();
-    for (name, maximum) in [("controls", CONTROLS_MAX), ("words", WORDS_MAX), ("scrolling", 0)] {
+    let limits =
+        [("controls", CONTROLS_MAX), ("words", WORDS_MAX), ("scrolling", 0), ("transparent", 0)];
+    for (name, maximum) in limits {
         let all = list(name);
         if all.len() > maximum {
             faults.push(format!("{name}: {}: {}", all.len(), all.join(" ")));
@@ -66,11 +69,6 @@ impl<'v> Visit<'v> {
     fn open(lab: &'v LabPage, query: &str) -> Visit<'v> {
         lab.resize(WINDOW.0, WINDOW.1);
         lab.open(query);
-        // In the window's corner, the pointer would reveal the header's quiet controls.
-        lab.call_cdp(
-            "Input.dispatchMouseEvent",
-            json!({"type": "mouseMoved", "x": 2, "y": WINDOW.1 - 2}),
-        );
         Visit { lab, exhibits: Vec::new(), layouts: BTreeSet::new(), presses: 0 }
     }
 
@@ -96,11 +94,10 @@ impl<'v> Visit<'v> {
     }
 
     fn phase(&self) -> String {
-        self.lab.attribute("[data-lesson]", "data-phase").unwrap_or_default()
+        self.lab.find("[data-lesson]").attribute("data-phase").unwrap_or_default()
     }
 
     /// Bets wrongly, takes a hint, types the solution, and presses the primary button until the next step.
-    /// The pointer stays away, because it would reveal quiet controls.
     fn solve_step(&mut self, lesson: &Lesson, step: &LessonStep) {
         let lab = self.lab;
         let name = |phase: &str| format!("lesson {} {} {phase}", lesson.id, step.id);
@@ -110,13 +107,14 @@ impl<'v> Visit<'v> {
 
         if let Some(question) = &step.prediction {
             let wrong = usize::from(question.correct_option == 0);
-            dispatch_click(lab, &format!("[data-testid=predict-option][data-option='{wrong}']"));
-            wait_for(lab, "[data-phase=do] .bet .chosen");
-            assert_eq!(lab.text("[data-testid=predict-why]"), "", "the bet is not marked yet");
+            lab.find(format!("[data-testid=predict-option][data-option='{wrong}']"))
+                .dispatch_click();
+            lab.find("[data-phase=do] .bet .chosen").wait();
+            assert_eq!(lab.id("predict-why").text(), "", "the bet is not marked yet");
         }
         if step.hints.len() > 1 {
-            dispatch_click(lab, "[data-testid=lesson-hint]");
-            wait_for(lab, ".hints:not([hidden])");
+            lab.id("lesson-hint").dispatch_click();
+            lab.find(".hints:not([hidden])").wait();
         }
         self.examine(name("do"));
 
@@ -124,7 +122,7 @@ impl<'v> Visit<'v> {
         lab.wait_until(&name("to pass"), || has_passed(lab));
         for number in 1.. {
             lab.wait_until("the walkthrough", || {
-                lab.count(".watching") == lab.count(".watching [aria-current]")
+                lab.find(".watching").count() == lab.find(".watching [aria-current]").count()
             });
             if self.phase() == "verdict" {
                 break;
@@ -134,14 +132,14 @@ impl<'v> Visit<'v> {
             self.press();
         }
         self.examine(name("verdict"));
-        assert_eq!(lab.count(".after"), 1);
+        assert_eq!(lab.find(".after").count(), 1);
         self.press();
     }
 
     fn press(&mut self) {
         let guide = || self.lab.eval("return document.querySelector('.lesson-body').innerHTML");
         let before = guide();
-        dispatch_click(self.lab, PRIMARY);
+        self.lab.find(PRIMARY).dispatch_click();
         self.lab.wait_until("the effect of the primary button", || guide() != before);
         self.presses += 1;
     }
@@ -154,7 +152,7 @@ fn a_lesson_is_solved_by_typing_and_each_phase_is_calm() {
     let mut raft_presses = 0;
     let lessons = sample_lessons("v2", SAMPLING_STEP).into_iter().map(|it| &it[0]);
     for lesson in lessons.filter(|it| is_wanted(&format!("lesson {} ", it.id))) {
-        let mut visit = Visit::open(&lab, &format!("?view=simple&lesson={}", lesson.id));
+        let mut visit = Visit::open(&lab, &format!("?lesson={}", lesson.id));
         wait_for_step(&lab, &lesson.steps[0].id);
         // Some steps wait for leases to expire. The page API would end a hold, and speed ends replays.
         let is_about_raft = RAFT_LESSONS.0.contains(&&*lesson.id);
@@ -175,14 +173,14 @@ fn a_lesson_is_solved_by_typing_and_each_phase_is_calm() {
         lab.assert_clean();
     }
 
-    for query in ["?drill=put-value&seed=1", "?view=simple&practice&drill=v3-from-set&seed=1"] {
+    for query in ["?drill=put-value&seed=1", "?practice&drill=v3-from-set&seed=1"] {
         let name = format!("drill {}", query.replace(['?', '&'], " "));
         if is_wanted(&name) {
             let mut visit = Visit::open(&lab, query);
-            wait_for(&lab, "[data-drill]");
+            lab.find("[data-drill]").wait();
             visit.examine(format!("{name} task"));
             enter_line(&lab, "etcdctl put wrong 1");
-            dispatch_click(&lab, "[data-testid=drill-hint]");
+            lab.id("drill-hint").dispatch_click();
             visit.examine(format!("{name} hint"));
             exhibits.append(&mut visit.exhibits);
         }
@@ -190,4 +188,31 @@ fn a_lesson_is_solved_by_typing_and_each_phase_is_calm() {
     drop(lab);
     finish("lessons", &exhibits);
     assert!(raft_presses <= RAFT_LESSONS.1, "{raft_presses} presses");
+}
+
+#[test]
+fn incidents_and_exams_are_as_calm_as_a_lesson() {
+    let lab = LabPage::start();
+    let catalogue = &crate::lessons::course().catalogue;
+    let incidents = catalogue.incidents.iter().map(|it| format!("incident={}", it.scenario.id));
+    let tasks = catalogue.exams.iter().flat_map(|exam| {
+        exam.tasks.iter().map(|task| format!("exam={}&task={}", exam.id, task.scenario.id))
+    });
+
+    let mut exhibits = Vec::new();
+    for query in sample(incidents.chain(tasks), SAMPLING_STEP) {
+        let name = format!("scenario {}", query.replace(['=', '&'], " "));
+        if !is_wanted(&name) {
+            continue;
+        }
+        let mut visit = Visit::open(&lab, &format!("?{query}&seed=1"));
+        lab.find("[data-testid=exam-start], [data-testid=lesson-text]").wait();
+        lab.id("exam-start").eval("it?.click()");
+        lab.id("lesson-text").wait();
+        lab.exec_api("true");
+        visit.examine(name);
+        exhibits.append(&mut visit.exhibits);
+    }
+    drop(lab);
+    finish("scenarios", &exhibits);
 }

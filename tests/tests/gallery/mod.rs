@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use etcd_lab_tests::browser::LabPage;
-use etcd_lab_tests::user::{dispatch_click, focus_console, wait_for_leader};
+use etcd_lab_tests::user::{focus_console, wait_for_leader};
 use serde_json::json;
 use test_support::sample;
 use xtask::gallery::{DIR_VARIABLE, FILTER_VARIABLE};
@@ -80,15 +80,11 @@ pub(crate) fn find_faults_of_slide(lab: &LabPage) -> Vec<String> {
     faults
 }
 
-fn wait_for(lab: &LabPage, css: &str) {
-    lab.wait_until(css, || lab.count(css) > 0);
-}
-
 /// Also presses a button that is in a closed menu, or that this place does not show.
 fn press(lab: &LabPage, testid: &str) {
     let css = format!("[data-testid={testid}]:not([aria-disabled=true])");
-    wait_for(lab, &css);
-    dispatch_click(lab, &css);
+    lab.find(&css).wait();
+    lab.find(&css).dispatch_click();
 }
 
 /// Opens the case's session, and gives its views something to show.
@@ -97,12 +93,12 @@ fn open_session(lab: &LabPage, case: &Case) {
         Some(lesson) => format!("?lesson={lesson}"),
         None => format!("?seed=1&{}", case.cluster.query),
     };
-    query += if case.is_simple { "&view=simple" } else { "&view=full" };
+
     query += if case.place == Place::Embedded { "&embed=full" } else { "" };
     lab.resize(1366, 768);
     lab.open(&query);
     if case.place.has_lesson() {
-        wait_for(lab, "[data-testid=lesson-skip]:enabled");
+        lab.find("[data-testid=lesson-skip]:enabled").wait();
     }
     wait_for_leader(lab);
 
@@ -117,11 +113,11 @@ fn open_session(lab: &LabPage, case: &Case) {
     if case.place.is_presented() {
         press(lab, "present");
     }
-    // Every playground has the tab `/registry`.
-    let others = usize::from(!case.place.has_lesson());
+    // A playground has the tab `/registry`, unless it is embedded.
+    let others = usize::from(!case.place.has_lesson() && case.place != Place::Embedded);
     let tabs =
         VIEWS.len() + if case.cluster == KUBERNETES { KUBERNETES_VIEWS.len() } else { others };
-    assert_eq!(lab.count(".tab-list button"), tabs, "cases.rs lists every view");
+    assert_eq!(lab.find(".tab-bar [data-view]").count(), tabs, "cases.rs lists every view");
 }
 
 fn set_theme(lab: &LabPage, theme: &str) {
@@ -137,16 +133,16 @@ fn show(lab: &LabPage, case: &Case) -> Option<&'static str> {
     select_language(lab, case.language);
 
     // A lesson on a phone begins with its text.
-    dispatch_click(lab, "nav.tabs button:nth-last-child(2 of :not(.reveal))");
+    lab.find("nav.tabs button:nth-last-child(2)").eval("it?.click()");
     let diagram = if case.cluster == KUBERNETES { "registry-cluster" } else { "view-cluster" };
     let view = if case.view == "view-cluster" { diagram } else { case.view };
     for tab in [diagram, view] {
         press(lab, tab);
-        wait_for(lab, &format!("[data-testid={tab}][aria-pressed=true]"));
+        lab.find(format!("[data-testid={tab}][aria-pressed=true]")).wait();
     }
     match case.view {
-        "side-inside" => wait_for(lab, ".inside"),
-        "registry-map" => wait_for(lab, ".tree-row"),
+        "side-inside" => lab.find(".inside").wait(),
+        "registry-map" => lab.find(".tree-row").wait(),
         _ => {}
     }
     if !case.is_explained {
@@ -157,12 +153,16 @@ fn show(lab: &LabPage, case: &Case) -> Option<&'static str> {
         "side-inside" if case.cluster != KUBERNETES => {
             ["inside-follow", "inside-next", "inside-close"]
         }
-        "registry-map" if case.is_simple => ["follow-next", "follow-next", "follow-close"],
+        "registry-map" => ["follow-next", "follow-next", "follow-close"],
         view if KUBERNETES_VIEWS.contains(&view) => {
             ["why-command", "explanation-step", "explanation-close"]
         }
         _ => ["why-cluster", "explanation-step", "explanation-close"],
     };
+    // A lesson has the gauge's button only on request.
+    if open == "why-cluster" {
+        lab.id("add-faults").and("[aria-pressed=false]").eval("it?.click()");
+    }
     press(lab, open);
     press(lab, next);
     Some(close)
@@ -229,13 +229,13 @@ fn examine_screens() -> Vec<Exhibit> {
 
             lab.resize(width, height);
             set_theme(&lab, theme);
-            lab.open(&format!("?view=simple&language={language}&{query}"));
+            lab.open(&format!("?language={language}&{query}"));
             if !line.is_empty() {
                 focus_console(&lab);
                 lab.type_line(line);
             }
             buttons.iter().for_each(|button| press(&lab, button));
-            wait_for(&lab, &view);
+            lab.find(&view).wait();
             let exhibit = examine(&lab, name, TEXT_PX_MIN);
             exhibits.push(Exhibit { is_on_phone: width < height, order: (true, "~"), ..exhibit });
         }
@@ -272,7 +272,7 @@ fn every_view_fits_wherever_it_is_shown() {
     }
 
     let is_filtered = std::env::var(FILTER_VARIABLE)
-        .is_ok_and(|it| it.contains("lesson") || it.contains("drill"));
+        .is_ok_and(|it| ["lesson", "drill", "scenario"].iter().any(|word| it.contains(word)));
     assert!(is_filtered || !exhibits.is_empty(), "no case has the words of the filter");
     finish("views", &exhibits);
 }

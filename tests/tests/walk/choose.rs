@@ -51,9 +51,9 @@ pub(super) fn start(seed: u64, random: &mut SplitMix64) -> Action {
         14 => "practice".into(),
         _ => "language=en".into(),
     };
-    let view = pick(&["&view=simple", "&view=simple", ""], random);
+
     let slowdown = *pick(&[1, 1, 1, 1, 1, 4], random);
-    Action::Start { query: format!("?{query}{view}"), size: *pick(&SIZES, random), slowdown }
+    Action::Start { query: format!("?{query}"), size: *pick(&SIZES, random), slowdown }
 }
 
 /// `number` is different for each action of a walk.

@@ -10,9 +10,9 @@ use super::workbench::Event;
 use super::workbench::page::PageEvent;
 use super::workbench::terminal::TerminalEvent;
 use crate::session::handle::{Request, SessionHandle, SessionOwner};
+use crate::session::section::Section;
 use crate::views::board::BoardEvent;
 use crate::widgets::{ByIdentity, Handle};
-use draw::library::Category;
 use draw::story::{Place, Subject};
 use frame::board::Puzzle;
 use frame::board::whiteboard::Logs;
@@ -30,7 +30,7 @@ pub(crate) enum Message {
 /// What needs a download, another session or another part of the page.
 #[derive(Clone)]
 pub(crate) enum PageRequest {
-    OpenLibrary(Category),
+    OpenSection(Section),
     /// Downloads the library's contents.
     LoadLibrary,
     Present,

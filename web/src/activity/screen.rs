@@ -4,7 +4,7 @@
 use super::handle::Message;
 use super::workbench::layout::Layout;
 use crate::browser::language::say;
-use crate::views::{Height, Tab};
+use crate::views::Height;
 use frame::{Action, Offer, OtherCluster, Tip};
 
 /// The default is the playground's.
@@ -14,12 +14,12 @@ pub(crate) struct Screen {
     /// The guide has a result, which stays beside any view.
     pub(crate) has_result: bool,
     pub(crate) stage: Stage,
+    /// The text points at the diagram, so a small screen shows both.
+    pub(crate) points_at_diagram: bool,
     /// The user and a cluster with machines can override it.
     pub(crate) layout: Layout,
     /// The stage's height above the terminal. It suits every step, so that the panes stay in place.
     pub(crate) height: Height,
-    /// The detail tabs that have been introduced, the newest first. `None` for the usual ones.
-    pub(crate) tabs: Option<Vec<Tab>>,
     pub(crate) controls: Controls,
     /// What the primary button sends. Its shortcut sends the same.
     pub(crate) primary: Option<Message>,
@@ -37,27 +37,13 @@ pub(crate) struct Screen {
 pub(crate) enum Stage {
     #[default]
     Whole,
-    /// The tabs and buttons, without a view or a headline. Programs may click them after opening a
-    /// link to a drill.
-    Controls,
     /// One view, without controls.
     View,
     /// The diagram would be a hint.
     Nothing,
 }
 
-impl Stage {
-    pub(crate) fn as_str(self) -> &'static str {
-        match self {
-            Stage::Whole => "whole",
-            Stage::Controls => "controls",
-            Stage::View => "view",
-            Stage::Nothing => "nothing",
-        }
-    }
-}
-
-/// The controls that a step needs. On a calm screen, the others are quiet.
+/// The controls that a step needs. A calm screen has no others, until the user adds them from a menu.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Controls {
     pub(crate) is_calm: bool,
@@ -68,9 +54,7 @@ pub(crate) struct Controls {
     pub(crate) needs_time: bool,
     pub(crate) needs_quorum: bool,
     pub(crate) needs_logs: bool,
-    /// It is a demonstration, which a teacher has opened in order to present it.
-    pub(crate) needs_present: bool,
-    /// The controls for faults and time are absent, because nothing has introduced them.
+    /// The stage has no row for actions, because nothing has introduced them.
     pub(crate) hides_faults: bool,
 }
 
@@ -83,11 +67,6 @@ impl Controls {
     pub(crate) fn names_text(&self, label: &str) -> bool {
         self.names.iter().any(|name| name == label)
     }
-}
-
-/// The class of a control that may be quiet.
-pub(crate) fn quiet_unless(is_needed: bool) -> Option<&'static str> {
-    (!is_needed).then_some("quiet")
 }
 
 /// What becomes of the replay of a command or an election that nobody has asked for.
@@ -109,7 +88,6 @@ pub(crate) enum Tips {
     Within {
         v2: bool,
         v3: bool,
-        has_offers: bool,
     },
     None,
 }
@@ -117,7 +95,7 @@ pub(crate) enum Tips {
 impl Tips {
     /// The part of a tip that is shown.
     pub(crate) fn filter(self, mut tip: Tip) -> Option<Tip> {
-        let Tips::Within { v2, v3, has_offers } = self else {
+        let Tips::Within { v2, v3 } = self else {
             return (self == Tips::All).then_some(tip);
         };
         let chooses =
@@ -132,7 +110,7 @@ impl Tips {
         let stays = |offer: &Offer| {
             offer.cluster.is_none() && (v2 || !offer.line.contains("ETCDCTL_API=2"))
         };
-        tip.offers.retain(|offer| has_offers && stays(offer));
+        tip.offers.retain(stays);
         Some(tip)
     }
 }
@@ -160,7 +138,7 @@ mod tests {
             };
             let tip = Tip { offers: offers.iter().map(offer).collect(), ..Tip::default() };
             assert_eq!(Tips::All.filter(tip.clone()), Some(tip.clone()));
-            let shown = Tips::Within { v2, v3: !v2, has_offers: true }.filter(tip);
+            let shown = Tips::Within { v2, v3: !v2 }.filter(tip);
             let lines =
                 shown.as_ref().map(|it| Vec::from_iter(it.offers.iter().map(|it| &*it.line)));
             assert_eq!(lines.as_deref(), expected, "{offers:?}, v2: {v2}");

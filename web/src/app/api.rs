@@ -2,9 +2,10 @@
 
 use super::benchmark::Load;
 use super::controller::Controller;
+use super::controller::address::page_url;
 use super::controller::effects::notify;
 use super::controller::input_queue::submit_input;
-use super::share::{link_to_moment, link_to_start, open_session};
+use super::share::{link_to_moment, open_session};
 use super::state::State;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::update::Input;
@@ -69,7 +70,7 @@ pub(crate) fn install(controller: &Rc<Controller>) {
         if get_property(&options, "moment").is_truthy() {
             link_to_moment(&this)
         } else {
-            link_to_start(&this)
+            page_url(&this)
         }
     };
     define_method::<dyn Fn(JsValue) -> String>(&api, "link", Closure::new(link));

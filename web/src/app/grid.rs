@@ -61,8 +61,6 @@ pub(crate) enum StageContent {
     Data,
     Explanation,
     Comparison,
-    /// The tabs and buttons alone.
-    Controls,
     /// During an exam or a drill, the diagram would be a hint.
     Nothing,
 }
@@ -89,8 +87,9 @@ pub(crate) struct Needs {
     pub(crate) has_walkthrough: bool,
     /// The guide has a result, and the button that leads on.
     pub(crate) has_result: bool,
-    /// The simple view's first screen.
     pub(crate) is_front_page: bool,
+    /// The guide's text points at the diagram.
+    pub(crate) points_at_diagram: bool,
 }
 
 #[derive(Debug)]
@@ -146,6 +145,12 @@ pub(crate) fn arrange(needs: &Needs) -> Grid {
         // The other panes of a slide lie over its stage.
         (Viewport::Large, _) if needs.is_presenting => Grid::only(Stage),
         (Viewport::Large, _) => arrange_large(needs),
+        (Viewport::Low, Pane::Lesson) if needs.points_at_diagram => {
+            Grid::only(Guide).with_left(Stage, "40%")
+        }
+        (_, Pane::Lesson) if needs.points_at_diagram => {
+            Grid::column(&[(Stage, "minmax(150px, 1fr)"), (Guide, "minmax(0, max-content)")])
+        }
         (_, Pane::Lesson) if needs.has_guide => Grid::only(Guide),
         (Viewport::Low, Pane::Cluster) if needs.has_walkthrough => {
             Grid::only(Guide).with_left(Stage, "60%")
@@ -176,7 +181,7 @@ fn arrange_large(needs: &Needs) -> Grid {
         }
         _ if needs.maximised == Some(Pane::Cluster) => Grid::only(Stage),
         _ if needs.maximised == Some(Pane::Console) => Grid::only(Terminal),
-        (StageContent::Controls, _) => Grid::column(&[(Stage, "auto"), (Terminal, TERMINAL_REST)]),
+
         (StageContent::Comparison, _) => above_terminal("minmax(110px, 28%)"),
         (_, Layout::Terminal) if needs.is_editing && is_tall => above_terminal("60%"),
         (_, Layout::Terminal) => {
@@ -241,7 +246,7 @@ mod tests {
     use test_support::XorShift64;
 
     fn generate(rng: &mut XorShift64) -> Needs {
-        let stage = [Diagram, Data, Explanation, Comparison, Controls, Nothing][rng.below(6)];
+        let stage = [Diagram, Data, Explanation, Comparison, Nothing][rng.below(5)];
         Needs {
             window: (320 + rng.below(1000) as i32, 300 + rng.below(700) as i32),
             layout: [Layout::Diagram, Layout::Terminal][rng.below(2)],
@@ -304,6 +309,8 @@ mod tests {
             let needs = Needs { window, has_guide: true, has_words: true, ..Needs::default() };
             let slots = |pane| arrange(&Needs { pane, ..needs }).slot_names();
             assert_eq!(Pane::ALL.map(slots), ["guide", "guide stage", "guide terminal"]);
+            let pointing = Needs { pane: Pane::Lesson, points_at_diagram: true, ..needs };
+            assert_eq!(arrange(&pointing).slot_names(), "guide stage");
 
             let data = Needs { pane: Pane::Cluster, stage: Data, ..needs };
             let slots = |has_result| arrange(&Needs { has_result, ..data }).slot_names();

@@ -3,12 +3,15 @@
 //! Tooltips and the help dialog list each shortcut.
 
 use super::controller::Controller;
-use super::controller::drill::open_drill_panel;
-use super::controller::lesson::sync_lesson_with_url;
+use crate::session::diagram::WalkthroughEvent;
+use crate::session::handle::{Request, SessionOwner};
+use crate::session::section::Section;
+
+use super::controller::address::follow_address;
 use super::controller::requests::focus_console;
 use super::controller::second_module::with_second_module;
 use super::controller::timeline::{cycle_branch, step_back, toggle_comparison};
-use super::library::toggle_lesson_list;
+use super::library::open_section;
 use super::presenting::{advance_presentation, rewind_presentation, set_presenting};
 use super::state::State;
 use super::view::cheat_sheet::open_cheat_sheet;
@@ -137,7 +140,7 @@ pub(crate) fn follow_browser_history(controller: &Rc<Controller>) {
     EventListener::new(&window, "popstate", move |_| {
         // A dialog belongs to the screen that was left. Hidden behind a story, it would block all input.
         controller.dispatch(PageEvent::Open(Dialog::None));
-        sync_lesson_with_url(&controller);
+        follow_address(&controller);
     })
     .forget();
 }
@@ -183,7 +186,7 @@ fn forward_to_console(controller: &Rc<Controller>, letter: &str) -> bool {
 fn is_handled_elsewhere(target: Option<&Element>, key: &str, controller: &Controller) -> bool {
     if controller.state().has_open_dialog()
         || has_modal_dialog()
-        || controller.state().covers_panes()
+        || controller.state().page.library.is_open()
         || controller.state().activities.story.is_some()
         || controller.state().shows_board(controller)
     {
@@ -210,7 +213,7 @@ fn handle_player_key(controller: &Rc<Controller>, target: Option<&Element>, key:
             .is_some_and(|it: &HtmlTextAreaElement| it.value().is_empty());
     if state.has_open_dialog()
         || has_modal_dialog()
-        || state.covers_panes()
+        || state.page.library.is_open()
         || (is_on("input, textarea, select") && !is_remote)
     {
         return false;
@@ -233,6 +236,9 @@ fn handle_player_key(controller: &Rc<Controller>, target: Option<&Element>, key:
                 && !state.session.is_explaining() =>
         {
             return false;
+        }
+        Command::Close if state.session.diagram.walkthrough.is_some() => {
+            Rc::clone(controller).handle_request(Request::Walkthrough(WalkthroughEvent::Show(None)))
         }
         // Page Up and Page Down scroll these texts.
         _ if key.starts_with("Page") && is_on(".lesson-step, .console") => return false,
@@ -279,8 +285,8 @@ fn handle_diagram_key(controller: &Rc<Controller>, key: &str) -> bool {
         "h" => perform_action(controller, Action::Heal),
         "y" => toggle_keys_tab(controller),
         "e" => open_cheat_sheet(controller),
-        "d" => open_drill_panel(controller),
-        "l" => toggle_lesson_list(controller),
+        "d" => open_section(controller, Section::Commands),
+        "l" => open_section(controller, Section::Lessons),
         "n" => with_second_module(controller, |controller, code| (code.press_primary)(controller)),
         "s" | "k" | "p" | "i" => return act_on_selected(controller, key),
         _ => return forward_to_console(controller, key),

@@ -62,6 +62,7 @@ pub(crate) enum LazyComponent {
     Kubernetes,
     KubernetesHeadline,
     LessonPane,
+    Library,
     Linearizability,
     Machines,
     ManualMode,
@@ -147,7 +148,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             }
         }
         LazyComponent::DrillPanel => render_drill_panel(&controller, state),
-LazyComponent::Explanation => {
+        LazyComponent::Explanation => {
             crate::views::explanation::render_explanation(controller.session(), &state.session)
         }
         LazyComponent::Handout => {
@@ -196,7 +197,8 @@ LazyComponent::Explanation => {
             }
         }
         LazyComponent::LessonPane => render_lesson_pane(&controller, state),
-LazyComponent::Machines => {
+        LazyComponent::Library => crate::app::library::view::render_library(&controller, state),
+        LazyComponent::Machines => {
             html! {
                 <Machines
                     frame={state.session.diagram.stable_frame.clone()}
@@ -216,7 +218,7 @@ LazyComponent::Machines => {
             crate::app::manual::view::render_manual_mode(controller, state)
         }
         LazyComponent::Story => render_story_page(&controller, state),
-LazyComponent::StepBar => {
+        LazyComponent::StepBar => {
             html! {
                 <StepBar
                     page={controller.activity()}
@@ -238,13 +240,13 @@ LazyComponent::StepBar => {
             .collect(),
         LazyComponent::RegistryOffer => crate::app::view::registry_offer::render_registry_offer(&controller),
         LazyComponent::SlideOutput => crate::app::presenting::slide::render_output(&controller, state),
-LazyComponent::SlideTitle => crate::app::presenting::slide::render_title(state),
-LazyComponent::PresentBar => render_present_bar(&controller, state),
+        LazyComponent::SlideTitle => crate::app::presenting::slide::render_title(state),
+        LazyComponent::PresentBar => render_present_bar(&controller, state),
         LazyComponent::Tab(tab) => tab.render(ViewContext {
             is_guided: state.activities.learning.is_guiding(),
             session: controller.session(),
             state: &state.session,
-            is_shown: state.page.tab == Some(tab),
+
             offers_explanations: state.offers_explanations(),
         }),
         LazyComponent::Teaching => {
@@ -272,7 +274,7 @@ LazyComponent::PresentBar => render_present_bar(&controller, state),
                     learning={state.activities.learning.clone()}
                     drill={state.activities.drill.clone()}
                     params={state.session.params.clone()}
-                    in_library={state.page.library.open}
+                    section={state.page.library.section}
                 />
             }
         }
@@ -289,7 +291,7 @@ LazyComponent::PresentBar => render_present_bar(&controller, state),
             html! { <WelcomeReview {controller} drill={state.activities.drill.clone()} /> }
         }
         LazyComponent::FetchAhead => crate::app::library::ahead::render(&controller, state),
-LazyComponent::Words => crate::app::view::terminal::render_words(controller, state),
+        LazyComponent::Words => crate::app::view::terminal::render_words(controller, state),
         LazyComponent::Upload => html! { <Upload terminal={controller.terminal()} /> },
         LazyComponent::Registry => {
             let view = state.view();

@@ -8,6 +8,7 @@ pub(crate) mod comparison;
 pub(crate) mod controller;
 pub(crate) mod demonstration;
 pub(crate) mod focus;
+pub(crate) mod frame_links;
 pub(crate) mod grid;
 pub(crate) mod keyboard;
 pub(crate) mod lazy;
@@ -53,9 +54,6 @@ fn start() {
     );
     controller.dispatch(PageEvent::SettingsLoaded(remembered.0, remembered.1));
     controller.dispatch(PageEvent::WindowResized(crate::widgets::size::window_size()));
-    if is_simple_by_default(&window) && remembered.0.is_simple != Some(false) {
-        controller.dispatch(PageEvent::OfferSimple);
-    }
     if is_attached {
         controller
             .dispatch(crate::activity::workbench::Event::Tab(Some(crate::views::Tab::Requests)));
@@ -63,6 +61,7 @@ fn start() {
     crate::app::api::install(&controller);
     crate::app::menus::install();
     crate::app::focus::install();
+    frame_links::install(&controller);
     crate::browser::files::refuse_stray_drops(&window);
     crate::app::keyboard::install(&controller);
     crate::app::keyboard::follow_browser_history(&controller);
@@ -84,12 +83,6 @@ fn start() {
         };
         yew::Renderer::<crate::app::view::App>::with_root_and_props(root, props).render();
     }
-}
-
-/// Whether the site was made with `etcd-lab export --view simple`.
-fn is_simple_by_default(window: &web_sys::Window) -> bool {
-    let root = window.document().and_then(|it| it.document_element());
-    root.and_then(|it| it.get_attribute("data-default-view")).as_deref() == Some("simple")
 }
 
 /// Tracks the `prefers-reduced-motion` setting.

@@ -1,10 +1,11 @@
-//! The editor of demonstrations, the Assign dialog and the presenter window. Learners need none of
+//! The editor of demonstrations, the page Assignments and the presenter window. Learners need none of
 //! them, so their code is in `inside.wasm`.
 
 use super::controller::handle::ControllerHandle;
 use super::state::State;
 use crate::browser::language::say;
 use crate::widgets::on_demand::split_point;
+use session_format::demonstration::Draft;
 use std::cell::Cell;
 use std::rc::Rc;
 use yew::platform::spawn_local;
@@ -13,7 +14,8 @@ use yew::prelude::*;
 #[derive(Clone, Copy)]
 pub(crate) struct TeacherTools {
     pub(crate) render_editor: fn(ControllerHandle, &State) -> Html,
-    pub(crate) render_assign_dialog: fn(ControllerHandle, &State) -> Html,
+    pub(crate) present_draft: fn(&ControllerHandle, &Draft),
+    pub(crate) render_assign_page: fn(ControllerHandle, &State, bool) -> Html,
     pub(crate) render_presenter_window: fn(ControllerHandle, &State) -> Html,
 }
 
@@ -31,7 +33,8 @@ impl TeacherTools {
     fn new() -> TeacherTools {
         TeacherTools {
             render_editor: crate::app::demonstration::view::render,
-            render_assign_dialog: crate::app::classroom::view::render_assign_dialog,
+            present_draft: crate::app::demonstration::view::present_draft,
+            render_assign_page: crate::app::classroom::view::render_assign_page,
             render_presenter_window: crate::app::presenting::window::render,
         }
     }

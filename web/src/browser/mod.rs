@@ -5,6 +5,7 @@ pub(crate) mod fetch;
 pub(crate) mod files;
 pub(crate) mod language;
 pub(crate) mod promise;
+pub(crate) mod site;
 pub(crate) mod storage;
 pub(crate) mod stored;
 

@@ -64,6 +64,8 @@ pub(crate) enum Request {
     },
     /// Shows `/registry` as squares, or else as the tree and the treemap.
     KeyPicture(draw::registry::KeyPicture),
+    /// Shows the versions of the keys with this prefix.
+    KeyHistory(String),
     /// Names the next input after its button, for a demonstration.
     Label(Rc<str>),
     Redraw,

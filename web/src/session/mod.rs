@@ -11,6 +11,7 @@ pub(crate) mod params;
 pub(crate) mod poll;
 pub(crate) mod query;
 pub(crate) mod replay;
+pub(crate) mod section;
 pub(crate) mod stable_frame;
 pub(crate) mod state;
 pub(crate) mod timeline;

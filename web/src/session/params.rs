@@ -1,9 +1,9 @@
 //! The URL parameters: `?seed=S&members=N&profile=P&v2=1&quota=BYTES&workers=0&completion=0&language=L`, or in
 //! place of the first five `?scene=NAME`, `?lesson=ID`, `?drill=ID`, `?incident=ID`, `?exam=ID`,
 //! `?puzzle=ID`, `?logs=TEXT` or `?story=N`. `raft=paper` goes with the first five.
-//! `view=simple` goes with any of them. `practice` opens
-//! the practice page, or with `drill` continues a set.
+//! `lessons`, `practice` and `teach` name a [`Section`]; with `drill`, `practice` continues a set.
 
+use super::section::Section;
 use crate::browser::language::{fill, languages};
 use draw::texts;
 use frame::{MEMBERS_MAX, PROFILES, Scene, SessionOptions};
@@ -28,8 +28,10 @@ pub(crate) struct Params {
     pub(crate) scene: Option<Rc<Scene>>,
     /// The drill to start with. The seed determines its values.
     pub(crate) drill: Option<String>,
-    /// The practice page, or with `drill` a drill of a set.
-    pub(crate) is_practice: bool,
+    /// The drill belongs to a set.
+    pub(crate) is_in_set: bool,
+    /// The page that covers the session.
+    pub(crate) section: Option<Section>,
     /// A lesson to begin with.
     pub(crate) lesson: Option<LessonLink>,
     /// The story's scene to begin with.
@@ -38,21 +40,15 @@ pub(crate) struct Params {
     pub(crate) puzzle: Option<String>,
     /// The whiteboard's logs, as the URL encodes them.
     pub(crate) logs: String,
-    /// The simple view, which shows fewer controls.
-    pub(crate) is_simple: bool,
     /// The page opens in presenter mode. The links that it makes do not repeat that.
     pub(crate) is_presented: bool,
-    /// The URL asks for the full view.
-    pub(crate) is_full: bool,
     /// The code of an assignment to join. It is not repeated in the links that the page makes.
     pub(crate) assignment: Option<String>,
     /// `&course=` and its value if `course.js` supplies the lessons, or else empty. Every link that
     /// the page makes repeats it.
     pub(crate) course: String,
-    /// The URL has no parameters other than the language and the course.
-    pub(crate) is_bare: bool,
-    /// The URL is bare, or only asks for the simple view and a release. It is how visitors arrive, so
-    /// it welcomes a new learner and resumes a returning one.
+    /// The URL has no parameters other than the language and the course. It is how visitors arrive,
+    /// so it welcomes a new learner and resumes a returning one.
     pub(crate) is_front_page: bool,
     /// The cluster runs in `etcd-lab up`, in real time. The page cannot seek, save or replace it.
     pub(crate) is_attached: bool,
@@ -74,10 +70,10 @@ pub(crate) struct LessonLink {
 }
 
 impl Params {
-    /// Applies the saved release only if the URL is bare, so that a link gives every visitor the
-    /// same session.
+    /// Applies the saved release only on the front page, so that a link gives every visitor the same
+    /// session.
     pub(crate) fn with_profile(mut self, remembered: Option<&str>) -> Params {
-        if let Some(profile) = remembered.filter(|_| self.is_bare) {
+        if let Some(profile) = remembered.filter(|_| self.is_front_page) {
             self.options.profile = profile.into();
         }
         self
@@ -89,15 +85,14 @@ pub(crate) fn parse(search: &str) -> Params {
     let mut params = Params { workers: true, completion: true, ..Params::default() };
     let mut step = None;
     let mut task = None;
-    (params.is_bare, params.is_front_page) = (true, true);
+    params.is_front_page = true;
     for pair in search.trim_start_matches('?').split('&').filter(|p| !p.is_empty()) {
         if let Some(id) = pair.strip_prefix("step=").filter(|id| is_id(id)) {
             step = Some(id.to_string());
         }
         task = pair.strip_prefix("task=").filter(|id| is_id(id)).or(task);
         let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
-        params.is_bare &= matches!(name, "language" | "course");
-        params.is_front_page &= matches!(name, "language" | "course" | "view" | "profile");
+        params.is_front_page &= matches!(name, "language" | "course" | "view");
         if let Err(warning) = apply_param(&mut params, name, value) {
             params.warnings.push(warning);
         }
@@ -110,7 +105,7 @@ pub(crate) fn parse(search: &str) -> Params {
             lesson.step = step;
         }
     }
-    params.is_front_page &= params.is_bare || params.is_simple;
+
     if params.is_front_page {
         params.options.seed = FRONT_PAGE_SEED;
     }
@@ -122,6 +117,12 @@ pub(crate) fn parse(search: &str) -> Params {
         // Lessons and drills start a session too, and only one may start.
         params.scene = None;
     }
+    let has_activity = params.lesson.is_some()
+        || params.drill.is_some()
+        || params.story.is_some()
+        || params.puzzle.is_some();
+    let section = params.section.take_if(|_| has_activity);
+    params.is_in_set = section == Some(Section::Commands) && params.drill.is_some();
     params
 }
 
@@ -177,14 +178,16 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
                 fill("story={0} is not the number of a part; using 1.", &[&shown])
             })?;
         }
-        "view" if matches!(value, "simple" | "full") => {
-            (params.is_simple, params.is_full) = (value == "simple", value == "full")
-        }
-        "view" => return Err(not_known(&["simple", "full"], "full")),
         "raft" if matches!(value, "paper" | "etcd") => params.is_paper = value == "paper",
         "raft" => return Err(not_known(&["etcd", "paper"], "etcd")),
         "present" => params.is_presented = true,
-        "practice" => params.is_practice = true,
+        "lessons" | "practice" | "teach" => {
+            let section = Section::from_param(&format!("{name}={value}"));
+            params.section = section.or(Section::from_param(name));
+            if section.is_none() && !matches!(value, "" | "1") {
+                return Err(fill("{0}={1} is not a valid name.", &[&name, &shown]));
+            }
+        }
         "assignment" => params.assignment = Some(value.into()),
         "course" if !value.is_empty() => params.course = format!("&course={value}"),
         "drill" if is_id(value) => params.drill = Some(value.into()),
@@ -242,11 +245,14 @@ pub(crate) fn to_query_string(params: &Params) -> String {
     if !params.language.is_empty() {
         rest = rest + "&language=" + &params.language;
     }
+    if let Some(section) = params.section {
+        // Drills run on the playground's release.
+        let is_named = section == Section::Commands && profile != frame::DEFAULT_PROFILE;
+        let release = if is_named { format!("&profile={profile}") } else { String::new() };
+        return format!("?{}{release}{rest}", section.param());
+    }
     if let Some(scene) = params.story {
         return format!("?story={}{rest}", scene.link());
-    }
-    if params.is_simple {
-        rest += "&view=simple";
     }
     if params.puzzle.as_deref() == Some(WHITEBOARD) {
         return format!("?logs={}{rest}", params.logs);
@@ -263,11 +269,7 @@ pub(crate) fn to_query_string(params: &Params) -> String {
         let step = step.as_ref().map(|step| format!("&step={step}")).unwrap_or_default();
         return format!("?lesson={lesson}{step}{rest}");
     }
-    if params.is_practice {
-        let names_session = params.drill.is_some() || params.scene.is_some();
-        if !names_session && params.options == SessionOptions::default() {
-            return format!("?practice{rest}");
-        }
+    if params.is_in_set {
         rest += "&practice";
     }
     if let Some(drill) = &params.drill {
@@ -296,11 +298,11 @@ mod tests {
             "?members=5&seed=18446744073709551615&workers=0",
             "?drill=put-value&seed=9&profile=3.5",
             "?practice",
-            "?seed=7&practice&view=simple",
+            "?practice&profile=3.5",
             "?drill=put-value&seed=9&practice",
             "?lesson=v1",
             "?course=https://example.org/a%20b.zip&lesson=v1",
-            "?puzzle=figure-8&view=simple",
+            "?puzzle=figure-8",
             "?logs=1,2,term=3/1%201",
             "?scene=split-vote&workers=0",
             "?step=get&lesson=v1",
@@ -313,18 +315,17 @@ mod tests {
         ] {
             let params = parse(search);
             assert_eq!(params.warnings, Vec::<String>::new(), "{search}");
-            let params = Params { is_bare: false, is_front_page: false, ..params };
+            let params = Params { is_front_page: false, ..params };
             assert_eq!(parse(&to_query_string(&params)), params, "{search}");
         }
     }
 
     #[test]
     fn the_front_page_names_no_session() {
-        for search in ["", "?language=de", "?view=simple", "?view=simple&profile=3.7"] {
+        for search in ["", "?language=de", "?view=simple", "?view=full"] {
             assert!(parse(search).is_front_page, "{search}");
         }
-        for search in ["?profile=3.7", "?view=full", "?view=simple&seed=1", "?view=simple&story=1"]
-        {
+        for search in ["?profile=3.7", "?lessons", "?view=simple&seed=1", "?story=1"] {
             assert!(!parse(search).is_front_page, "{search}");
         }
     }
@@ -339,13 +340,13 @@ mod tests {
     #[test]
     fn a_link_ignores_the_saved_release() {
         for (search, expected) in [
-            ("", "3.7"),
-            ("?language=de", "3.7"),
-            ("?seed=7", "3.4"),
-            ("?lesson=v1", "3.4"),
+            ("", "3.4"),
+            ("?language=de", "3.4"),
+            ("?seed=7", "3.7"),
+            ("?lesson=v1", "3.7"),
             ("?profile=3.5", "3.5"),
         ] {
-            let params = parse(search).with_profile(Some("3.7"));
+            let params = parse(search).with_profile(Some("3.4"));
             assert_eq!(params.options.profile, expected, "{search}");
             assert_eq!(parse(search).with_profile(None), parse(search), "{search}");
         }

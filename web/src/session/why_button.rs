@@ -2,6 +2,7 @@
 
 use super::handle::{Request, SessionHandle};
 use crate::browser::language::say;
+use crate::widgets::extras::{Extra, render_extra};
 use why::Question;
 use yew::prelude::*;
 
@@ -23,7 +24,8 @@ pub(crate) fn render_why_button(
 ) -> Html {
     let tabindex = (!is_tab_stop).then_some("-1");
     let onclick = ask_callback(session, question);
-    html! {
+    let button = html! {
         <button class="ask-why" aria-label={say("Why?")} data-testid={testid} {tabindex} {onclick} />
-    }
+    };
+    render_extra(Extra::Why, button)
 }

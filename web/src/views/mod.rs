@@ -31,8 +31,6 @@ use yew::prelude::*;
 pub(crate) struct ViewContext<'s> {
     pub(crate) session: SessionHandle,
     pub(crate) state: &'s SessionState,
-    /// A hidden tab is rendered too, so that it can keep its choices and programs can read it.
-    pub(crate) is_shown: bool,
     pub(crate) offers_explanations: bool,
     /// A lesson says what to do next, so the view does not.
     pub(crate) is_guided: bool,

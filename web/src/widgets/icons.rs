@@ -1,52 +1,35 @@
 //! The page's icons, as strokes on a 24 by 24 grid in the colour of their text.
 
-use crate::browser::language::say;
 use yew::prelude::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Icon {
     Back,
-    Book,
     Close,
     Down,
     Up,
-    Maximise,
-    Restore,
     Pause,
     Picture,
     Play,
     Present,
     Replay,
-    /// Two panes side by side.
-    Columns,
-    /// Two panes, one above the other.
-    Rows,
     /// Two lines that join, upwards.
     Merge,
-    Terminal,
-    Upload,
 }
 
 /// An icon is decoration: its button needs a label of its own.
 pub(crate) fn render_icon(icon: Icon) -> Html {
     let d = match icon {
         Icon::Back => "M15 5l-7 7 7 7",
-        Icon::Book => "M12 6C10 4 6 4 3 5v14c3-1 7-1 9 1 2-2 6-2 9-1V5c-3-1-7-1-9 1v14",
         Icon::Close => "M6 6l12 12M18 6L6 18",
         Icon::Down => "M5 9l7 7 7-7",
         Icon::Up => "M5 15l7-7 7 7",
-        Icon::Maximise => "M14 4h6v6M20 4l-7 7M10 20H4v-6M4 20l7-7",
-        Icon::Restore => "M20 10h-6V4M14 10l7-7M4 14h6v6M10 14l-7 7",
         Icon::Pause => "M7 5h2v14H7zM15 5h2v14h-2z",
         Icon::Picture => "M3 5h18v14H3zM3 16l5-5 5 5 3-3 5 4M16 9h.01",
         Icon::Play => "M8 5l11 7-11 7z",
         Icon::Present => "M3 4h18v12H3zM8 20h8",
         Icon::Replay => "M4 4v6h6M4.5 10A8 8 0 1 1 5 16",
-        Icon::Columns => "M3 5h18v14H3zM14 5v14",
-        Icon::Rows => "M3 5h18v14H3zM3 10h18",
         Icon::Merge => "M8 8l4-4 4 4M12 4v8l-6 8M12 12l6 8",
-        Icon::Terminal => "M4 6l7 6-7 6M14 18h7",
-        Icon::Upload => "M12 15V4M7 9l5-5 5 5M4 15v5h16v-5",
     };
     html! { <svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path {d} /></svg> }
 }
@@ -81,18 +64,4 @@ pub(crate) fn render_logo() -> Html {
             <circle cx="4" cy="19" r="4" />
         </svg>
     }
-}
-
-/// The button that maximises a pane or restores its size.
-pub(crate) fn render_maximise_button(
-    is_maximised: bool,
-    testid: &'static str,
-    onclick: Callback<MouseEvent>,
-) -> Html {
-    let (icon, label) = if is_maximised {
-        (Icon::Restore, say("Restore size"))
-    } else {
-        (Icon::Maximise, say("Maximise"))
-    };
-    render_icon_button(icon, label, testid, onclick)
 }

@@ -9,20 +9,28 @@ pub(crate) fn render_menu(
     title: AttrValue,
     items: Html,
 ) -> Html {
-    render_menu_with_class(None, testid, text, title, items)
-}
-
-pub(crate) fn render_menu_with_class(
-    class: Option<&'static str>,
-    testid: &'static str,
-    text: AttrValue,
-    title: AttrValue,
-    items: Html,
-) -> Html {
     html! {
-        <details class={classes!("menu", class)}>
+        <details class={classes!("menu", format!("of-{testid}"))}>
             <summary {title} data-testid={testid}>{ text }</summary>
             <div class="menu-items">{ items }</div>
         </details>
     }
+}
+
+pub(crate) fn render_item(
+    testid: &'static str,
+    text: AttrValue,
+    onclick: Callback<MouseEvent>,
+) -> Html {
+    html! { <button data-testid={testid} {onclick}>{ text }</button> }
+}
+
+/// An item with a tick while it is on.
+pub(crate) fn render_switch(
+    testid: &'static str,
+    text: AttrValue,
+    is_on: bool,
+    onclick: Callback<MouseEvent>,
+) -> Html {
+    html! { <button aria-pressed={is_on.to_string()} data-testid={testid} {onclick}>{ text }</button> }
 }

@@ -5,6 +5,7 @@
 
 pub(crate) mod auto_scroll;
 pub(crate) mod cells;
+pub(crate) mod extras;
 pub(crate) mod figure;
 pub(crate) mod goals;
 pub(crate) mod icons;
@@ -75,5 +76,15 @@ impl<T> std::ops::Deref for ByIdentity<T> {
 
     fn deref(&self) -> &T {
         &self.0
+    }
+}
+
+/// `content` if `is_shown`, and otherwise an element that keeps its place. Yew 0.23 can crash when
+/// siblings have no node (yew#4092).
+pub(crate) fn render_if(is_shown: bool, content: impl FnOnce() -> yew::Html) -> yew::Html {
+    if is_shown {
+        content()
+    } else {
+        yew::html! { <span hidden=true /> }
     }
 }

@@ -151,7 +151,7 @@ fn compile(name: &str, source: &str) -> Result<(Puzzle, Manifest), Problem> {
     }
     let manifest: Manifest = parse_toml(name, source)?;
     let file = File { name, source };
-    let mut options = SessionOptions::default();
+    let mut options = SessionOptions::with_profile(crate::session::FILE_PROFILE);
     if let Some(members) = &manifest.members {
         let error = format!("`members` must be from 1 to {MEMBERS_MAX}");
         options.members = file.require(members, |it| (1..=MEMBERS_MAX).contains(it), &error)?;

@@ -3,6 +3,10 @@
 use session_input::{MEMBERS_MAX, PROFILES, SessionOptions};
 use toml::Spanned;
 
+/// The release of a lesson, scene or puzzle that names none. Authors' files rely on it, so it does
+/// not follow the default.
+pub(crate) const FILE_PROFILE: &str = "3.4";
+
 /// The options as given in the file.
 pub(crate) struct SessionSpec<'f> {
     pub(crate) profile: Option<&'f Spanned<String>>,
@@ -14,7 +18,7 @@ pub(crate) struct SessionSpec<'f> {
 
 impl SessionSpec<'_> {
     pub(crate) fn options(&self) -> SessionOptions {
-        let defaults = SessionOptions::default();
+        let defaults = SessionOptions::with_profile(FILE_PROFILE);
         SessionOptions {
             seed: self.seed.unwrap_or(defaults.seed),
             members: self.members.map_or(defaults.members, |members| *members.get_ref()),
@@ -40,6 +44,6 @@ impl SessionSpec<'_> {
 
     pub(crate) fn is_default(&self) -> bool {
         let is_named = self.profile.is_some() || self.members.is_some() || self.seed.is_some();
-        !is_named && self.options() == SessionOptions::default()
+        !is_named && self.options() == SessionOptions::with_profile(FILE_PROFILE)
     }
 }

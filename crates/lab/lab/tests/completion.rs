@@ -14,7 +14,7 @@ fn run(session: &mut InProcess, line: &str) -> String {
 
 fn session() -> InProcess {
     let mut session =
-        InProcess::new(Lab::try_new(SessionOptions::default()).expect("good options"));
+        InProcess::new(Lab::try_new(SessionOptions::with_profile("3.4")).expect("good options"));
     session.run_to_first_leader(UNTIL_US).expect("a first leader");
     for line in [
         "etcdctl lease grant 100",

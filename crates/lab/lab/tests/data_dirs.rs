@@ -7,7 +7,7 @@ const UNTIL_US: u64 = 60_000_000;
 
 fn session() -> InProcess {
     let mut session =
-        InProcess::new(Lab::try_new(SessionOptions::default()).expect("good options"));
+        InProcess::new(Lab::try_new(SessionOptions::with_profile("3.4")).expect("good options"));
     session.run_to_first_leader(UNTIL_US).expect("a first leader");
     session
 }

@@ -12,7 +12,7 @@ fn exec(session: &mut InProcess, line: &str) -> (i32, String) {
 #[test]
 fn a_member_with_another_clusters_data_is_refused_by_its_peers() {
     let mut session =
-        InProcess::new(Lab::try_new(SessionOptions::default()).expect("good options"));
+        InProcess::new(Lab::try_new(SessionOptions::with_profile("3.4")).expect("good options"));
     session.run_to_first_leader(UNTIL_US).expect("a first leader");
     session.run_until(session.lab().now() + 1_000_000);
     let urls = "m1=http://127.0.0.1:2380,m2=http://127.0.0.1:22380,m3=http://127.0.0.1:32380";

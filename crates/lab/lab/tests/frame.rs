@@ -4,7 +4,8 @@ use frame::{Frame, MemberView, SessionOptions};
 use lab::{InProcess, Lab};
 
 fn session() -> InProcess {
-    let mut run = InProcess::new(Lab::try_new(SessionOptions::default()).expect("good options"));
+    let mut run =
+        InProcess::new(Lab::try_new(SessionOptions::with_profile("3.4")).expect("good options"));
     run.run_to_first_leader(30_000_000).expect("a leader");
     run
 }

@@ -12,7 +12,7 @@ fn three_member_session() -> InProcess {
     let controllers = (0..3).map(|at| machine(format!("controller-{at}"), 10 + at));
     let options = SessionOptions {
         machines: std::iter::once(machine("client".into(), 5)).chain(controllers).collect(),
-        ..SessionOptions::default()
+        ..SessionOptions::with_profile("3.4")
     };
     let mut session = InProcess::new(Lab::try_new(options).expect("options"));
     session.run_until(1_000);

@@ -12,7 +12,7 @@ pub(crate) fn session(controllers: u32) -> InProcess {
     let controllers = (0..controllers).map(|at| machine(format!("controller-{at}"), 10 + at));
     let options = SessionOptions {
         machines: std::iter::once(machine("client".into(), 5)).chain(controllers).collect(),
-        ..SessionOptions::default()
+        ..SessionOptions::with_profile("3.4")
     };
     let mut session = InProcess::new(Lab::try_new(options).expect("options"));
     session.run_to_first_leader(0).expect("machines need no leader");

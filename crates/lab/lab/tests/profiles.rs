@@ -14,7 +14,7 @@ fn the_page_offers_the_profiles_that_there_are() {
 
 /// Runs `lab profile WORD`. Returns the status, the output and the requested profile.
 fn run_lab_profile(terminal: bool, word: &str) -> (i32, String, Option<String>) {
-    let options = SessionOptions::default();
+    let options = SessionOptions::with_profile("3.4");
     let world = WorldOptions::new(options.seed);
     let lab =
         Lab::from_config(lab::LabConfig { world, ..lab::LabConfig::new(options) }, |options| {

@@ -14,7 +14,7 @@ fn start(options: SessionOptions) -> InProcess {
 }
 
 fn plain() -> InProcess {
-    start(SessionOptions { v2: true, ..SessionOptions::default() })
+    start(SessionOptions { v2: true, ..SessionOptions::with_profile("3.4") })
 }
 
 /// Enters the lines in a new step, and returns the reason of each check; empty if it holds.
@@ -117,7 +117,7 @@ fn requests_from_other_machines_are_seen_in_order() {
         has_etcd: true,
     };
     let machines = vec![machine("one", "10.0.0.1"), machine("two", "10.0.0.2")];
-    let mut session = start(SessionOptions { machines, ..SessionOptions::default() });
+    let mut session = start(SessionOptions { machines, ..SessionOptions::with_profile("3.4") });
 
     let lines = "etcd --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://one:2379 2> log &\n\
                  sleep 3\nssh two etcdctl --endpoints one:2379 put a 1\netcdctl put b 2";

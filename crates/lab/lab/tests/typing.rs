@@ -6,7 +6,7 @@ use lab::{InProcess, Lab, SessionOptions};
 
 fn session() -> InProcess {
     let mut session =
-        InProcess::new(Lab::try_new(SessionOptions::default()).expect("sound options"));
+        InProcess::new(Lab::try_new(SessionOptions::with_profile("3.4")).expect("sound options"));
     let leader_us = session.run_to_first_leader(60_000_000).expect("a leader");
     session.run_until(leader_us + 1_000_000);
     session

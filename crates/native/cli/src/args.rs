@@ -108,7 +108,7 @@ pub(crate) fn members_option() -> Arg {
 pub(crate) fn session_args() -> [Arg; 5] {
     [
         members_option(),
-        profile_option("etcd release, 3.3 to 3.7").default_value("3.4"),
+        profile_option("etcd release, 3.3 to 3.7").default_value(frame::DEFAULT_PROFILE),
         number_option("seed", "Random seed; the same seed gives the same run").default_value("1"),
         switch("v2", "Enable the v2 API"),
         option("quota", "BYTES", "Backend quota of each member; 0 is etcd's default")

@@ -24,7 +24,10 @@ pub(crate) fn command() -> Command {
     let paths = paths.action(clap::ArgAction::Append).value_hint(ValueHint::AnyPath);
     args::command("conform", "Replay transcripts of real etcd and compare the output")
         .arg(paths.help("A .trycmd file, or a directory to search for them"))
-        .arg(args::profile_option("etcd release to compare with").default_value("3.4"))
+        .arg(
+            args::profile_option("etcd release to compare with")
+                .default_value(frame::DEFAULT_PROFILE),
+        )
         .after_help(EXAMPLES)
 }
 

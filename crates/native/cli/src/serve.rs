@@ -3,7 +3,7 @@
 use anyhow::{Context, Result};
 use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use site::Server;
-use site::listen::{DEFAULT_PORT, FIRST_PAGE, Port, listen, open_browser};
+use site::listen::{DEFAULT_PORT, Port, listen, open_browser};
 
 use crate::args;
 use crate::output::{errln, outln};
@@ -58,9 +58,9 @@ pub(crate) fn serve(
             return Ok(1);
         }
         Ok(Port::Lab(url)) => {
-            outln!("A lab is already running at {url}\nStart at {url}{FIRST_PAGE}")?;
+            outln!("A lab is already running at {url}")?;
             if open {
-                open_browser(&format!("{url}{FIRST_PAGE}"));
+                open_browser(&url);
             }
             return Ok(0);
         }
@@ -76,9 +76,9 @@ pub(crate) fn serve(
     };
     let server = started.context("cannot serve")?;
     let url = server.url();
-    outln!("The lab runs at {url}   (press Ctrl-C to stop)\nStart at {url}{FIRST_PAGE}")?;
+    outln!("The lab runs at {url}   (press Ctrl-C to stop)")?;
     if open {
-        open_browser(&format!("{url}{FIRST_PAGE}"));
+        open_browser(&url);
     }
     if let Some(watcher) = watcher {
         return watcher.run();

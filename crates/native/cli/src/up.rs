@@ -41,7 +41,7 @@ pub(crate) fn up_command() -> Command {
         args::option("page", "DIR", "Use the built page in DIR in place of the embedded one");
     args::command("up", "Run a cluster on real ports, with the page attached")
         .args_override_self(true)
-        .args([members, profile.default_value(frame::RECOMMENDED_PROFILE)])
+        .args([members, profile])
         .arg(port_option(
             "client-port",
             "The first member's port; 0 picks free ones [default: 2379]",

@@ -121,7 +121,8 @@ fn sim_prints_a_failure_and_its_replay_command_before_the_run_ends() {
 fn trace_hashes_are_pinned() {
     for (seed, hash) in [(1, "a2796b7c3981055f"), (2, "beddf03a7be4c7e1"), (4, "019740a3bd798f37")]
     {
-        let (code, output, _) = run_line(&format!("trace --seed {seed} --members 3 --until 20s"));
+        let (code, output, _) =
+            run_line(&format!("trace --seed {seed} --members 3 --profile 3.4 --until 20s"));
         assert_eq!(code, 0);
         assert!(output.ends_with(&format!("trace-hash: {hash}\n")), "seed {seed}: {output}");
     }

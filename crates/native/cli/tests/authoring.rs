@@ -122,14 +122,11 @@ fn an_export_prints_the_warnings_of_a_draft_and_succeeds() {
 }
 
 #[test]
-fn an_export_has_the_default_view_that_was_last_asked_for() {
+fn an_export_accepts_only_the_view_that_exists() {
     let dir = workspace("export-view");
-    for (page, view) in [("page", "simple"), ("simple", "full")] {
-        let words = ["export", view, "--page", page, "--view", view];
-        assert_eq!(run(etcd_lab(&words).current_dir(&dir.0)).0, 0);
-        let html = std::fs::read_to_string(dir.0.join(view).join("index.html")).unwrap();
-        assert!(html.contains(&format!("<html data-default-view=\"{view}\"")), "{html}");
-        assert_eq!(html.matches("data-default-view").count(), 1);
+    for (view, status) in [("simple", 0), ("full", 2)] {
+        let words = ["export", view, "--page", "page", "--view", view];
+        assert_eq!(run(etcd_lab(&words).current_dir(&dir.0)).0, status);
     }
 }
 

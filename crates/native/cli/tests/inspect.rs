@@ -9,7 +9,7 @@ fn a_snapshot_is_summarised_without_values_and_damage_sets_the_exit_status() {
     let dir = TempDir::new("inspect");
     let lab = |args: &[&str]| run(etcd_lab(args).current_dir(&dir.0));
     let script = "etcdctl put $'a\\e[2J' hunter2; etcdctl put $'a\\e[2J' hunter3; \
-                  etcdctl snapshot save s.db; etcdctl snapshot status s.db -w json";
+                  etcdctl snapshot save s.db; etcdutl snapshot status s.db -w json";
     let (_, output, _) = lab(&["sh", "--copy-out", "s.db", "-c", script]);
     let expected: Value = serde_json::from_str(output.lines().last().unwrap()).unwrap();
     let (status, json, _) = lab(&["inspect", "s.db", "--json"]);

@@ -11,8 +11,6 @@ use crate::server::SERVER_NAME;
 
 /// The port when none is named.
 pub const DEFAULT_PORT: u16 = 8080;
-/// The query with which a server opens the page: the simple view, with the newest etcd.
-pub const FIRST_PAGE: &str = "?view=simple&profile=3.7";
 /// How long the program that has a port may take to identify itself.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 const PROBE_BYTES_MAX: u64 = 4096;

@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use anyhow::Result;
-use site::listen::{FIRST_PAGE, Port, listen, open_browser};
+use site::listen::{Port, listen, open_browser};
 use site::{DirPages, Server};
 
 use crate::page::{BuildMode, MODULES, add_deferred_module, build};
@@ -51,12 +51,12 @@ pub fn serve(workspace: &Workspace, options: Options) -> Result<()> {
     let server = Server::start(listener, pages.clone())?;
     let url = server.url();
     println!("\nReady after {:.1} s.", start.elapsed().as_secs_f64());
-    println!("The lab runs at {url}   (Ctrl-C ends it)\nStart at {url}{FIRST_PAGE}");
+    println!("The lab runs at {url}   (Ctrl-C ends it)");
     if later().next().is_some() {
         println!("The console is still compiling; commands wait until it is ready.\n");
     }
     if options.open {
-        open_browser(&format!("{url}{FIRST_PAGE}"));
+        open_browser(&url);
     }
     for module in later() {
         if let Err(error) = add_deferred_module(workspace, module, &dir) {

@@ -14,6 +14,6 @@ pub use action::{
 };
 pub use log::{DIRECT_HOST, LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 pub use options::{
-    MEMBERS_MAX, MachineOptions, PROFILES, PROFILES_COMPARED, RECOMMENDED_PROFILE, SessionOptions,
+    DEFAULT_PROFILE, MEMBERS_MAX, MachineOptions, PROFILES, PROFILES_COMPARED, SessionOptions,
 };
 pub use parse::{MANUAL_VERBS, USAGE as LAB_USAGE, is_live_command, is_question, parse_lab_words};

@@ -37,8 +37,8 @@ pub const PROFILES: [&str; 5] = ["3.3", "3.4", "3.5", "3.6", "3.7"];
 /// Those of them that were compared with real binaries.
 pub const PROFILES_COMPARED: [&str; 4] = ["3.4", "3.5", "3.6", "3.7"];
 
-/// The release that most clusters run or soon will, offered by default.
-pub const RECOMMENDED_PROFILE: &str = "3.7";
+/// The newest release, which a session has unless it names another.
+pub const DEFAULT_PROFILE: &str = "3.7";
 
 /// Most members that a session can start with.
 pub const MEMBERS_MAX: u32 = 7;
@@ -48,11 +48,18 @@ impl Default for SessionOptions {
         SessionOptions {
             seed: 1,
             members: 3,
-            profile: "3.4".into(),
+            profile: DEFAULT_PROFILE.into(),
             v2: false,
             quota_backend_bytes: 0,
             machines: Vec::new(),
             kubernetes: false,
         }
+    }
+}
+
+impl SessionOptions {
+    /// The default options, with this release.
+    pub fn with_profile(profile: &str) -> SessionOptions {
+        SessionOptions { profile: profile.into(), ..SessionOptions::default() }
     }
 }

@@ -74,7 +74,7 @@ pub(crate) fn measure() {
 fn go_on(host: &MockHost, lesson: &str, line: &str) -> f64 {
     let lab = LabPage::visit(&host.url());
     host.site().link_free_at = Some(Instant::now());
-    lab.goto(&format!("?lesson={lesson}&step=end&view=simple"));
+    lab.goto(&format!("?lesson={lesson}&step=end"));
     lab.await_promise(WAIT_SCRIPT, vec![NEXT_LESSON.into(), "true".into()]);
     std::thread::sleep(READING_TIME);
     let time = lab.await_promise(NEXT_SCRIPT, vec![NEXT_LESSON.into(), line.into()]);

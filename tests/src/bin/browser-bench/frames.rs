@@ -35,11 +35,11 @@ pub(crate) fn measure_registry() {
     for (scene, setup, line) in [("kubeadm", "sleep 3", scale), ("api-server", FILL, puts)] {
         let lab = LabPage::start_as_visitor();
         lab.resize(1366, 768);
-        lab.open(&format!("?scene={scene}&view=simple"));
+        lab.open(&format!("?scene={scene}"));
         assert_eq!(lab.exec_api(setup).0, 0);
-        lab.click("[data-testid=registry-map]");
-        lab.wait_until("the squares", || lab.count("[data-testid=registry-square]") > 0);
-        let keys = lab.text("[data-testid=squares-title]");
+        lab.id("registry-map").click();
+        lab.id("registry-square").wait();
+        let keys = lab.id("squares-title").text();
         print_frame_times(&lab, line, &keys);
     }
 }
@@ -47,7 +47,7 @@ pub(crate) fn measure_registry() {
 pub(crate) fn measure_diagram() {
     let lab = LabPage::start_as_visitor();
     lab.resize(1366, 768);
-    lab.open("?members=7&view=simple");
+    lab.open("?members=7");
     lab.exec_api("sleep 4");
     for (mode, line) in [
         ("heartbeats", "sleep 6"),

@@ -25,7 +25,7 @@ pub(crate) fn measure() {
         std::thread::sleep(SETTLE_TIME);
         print_row("untouched page", measure_cpu_share(&lab), mode);
         for id in view {
-            lab.click(&format!("[data-testid={id}]"));
+            lab.id(id).click();
         }
         std::thread::sleep(SETTLE_TIME);
         print_row(label, measure_cpu_share(&lab), mode);

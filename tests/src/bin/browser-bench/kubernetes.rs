@@ -55,8 +55,8 @@ pub(crate) fn measure_start(lab: &LabPage) {
 /// Returns the milliseconds from the click until `kubectl` reports three ready nodes.
 fn time_scene_start_ms(lab: &LabPage) -> f64 {
     lab.open("");
-    lab.click("[data-testid=door-button]");
-    lab.wait_until("the scenes", || lab.count("[data-testid=scene-kubeadm]") > 0);
+    lab.id("door-button").click();
+    lab.id("scene-kubeadm").wait();
     let chosen = lab.await_promise(START_SCENE_SCRIPT, vec![]);
     let nodes = chosen["output"].as_str().unwrap_or_default();
     assert_eq!(nodes.matches(" Ready ").count(), 3, "{nodes}");

@@ -65,8 +65,8 @@ pub(crate) struct DrillState {
     /// The topic to which the next drills are limited.
     pub(crate) topic: Option<String>,
     pub(crate) results: Results,
-    /// The etcd release for the drills that work in it.
-    release: String,
+    /// The etcd release for the drills that work in it: the playground's.
+    pub(crate) release: String,
     /// All drills, once they have been downloaded.
     pub(crate) patterns: Option<ByIdentity<Vec<Pattern>>>,
     /// The request that waits for that download: a drill's id, if it names one, and the seed.
@@ -82,7 +82,7 @@ pub(crate) struct DrillState {
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) enum Phase {
-    /// No drill is under way. If the panel is open, it is the practice page.
+    /// No drill is under way.
     #[default]
     Idle,
     /// A drill has been requested, or its session is starting.
@@ -124,6 +124,7 @@ impl DrillState {
             release: self.release.clone(),
             patterns: self.patterns.clone(),
             to_repeat: self.to_repeat.clone(),
+            set: self.set.clone().filter(DrillSet::is_finished),
             ..DrillState::default()
         }
     }
@@ -151,13 +152,9 @@ impl DrillState {
             || (self.is_lookup && self.has_looked)
     }
 
-    pub(crate) fn shows_practice_page(&self) -> bool {
-        self.open && self.phase == Phase::Idle
-    }
-
     /// Whether a drill of a set is shown.
     pub(crate) fn is_in_set(&self) -> bool {
-        self.open && self.phase != Phase::Idle && self.set.is_some()
+        self.open && self.set.is_some()
     }
 
     /// Whether an unanswered look-up is shown.
@@ -165,23 +162,18 @@ impl DrillState {
         self.open && self.is_lookup && self.phase != Phase::Passed
     }
 
-    /// A drill is calm unless the learner has asked for all controls.
     pub(crate) fn screen(&self, state: &Workbench) -> Screen {
         let solution = self.drill.as_ref().map(|it| it.solution.as_str());
         let v2 = self.drill.as_ref().is_some_and(|it| it.api == 2);
-        let is_calm = !state.page.has_left_simple && !state.page.is_presenting;
+        let is_calm = !state.page.is_presenting;
         Screen {
             has_guide: true,
             stage: self.stage(state),
             layout: Layout::Terminal,
-            controls: Controls { is_calm, ..Controls::default() },
+            controls: Controls { is_calm, hides_faults: is_calm, ..Controls::default() },
             primary: (self.phase == Phase::Passed).then(|| DrillEvent::Next.into()),
             // A tip could answer a look-up.
-            tips: if self.hides_answer() {
-                Tips::None
-            } else {
-                Tips::Within { v2, v3: !v2, has_offers: true }
-            },
+            tips: if self.hides_answer() { Tips::None } else { Tips::Within { v2, v3: !v2 } },
             replays: if is_calm || self.stage(state) != Stage::Whole {
                 Replays::Skip
             } else {
@@ -192,7 +184,7 @@ impl DrillState {
         }
     }
 
-    /// The user's choices outside a set bring all of the stage back.
+    /// Outside a set, the learner can ask for the stage.
     pub(crate) fn stage(&self, state: &Workbench) -> Stage {
         let has_chosen = self.has_looked
             || state.page.tab.is_some()
@@ -202,9 +194,7 @@ impl DrillState {
         match view {
             None | Some(View::None) if self.is_in_set() => Stage::Nothing,
             Some(_) if self.is_in_set() => Stage::View,
-            Some(View::None) if !has_chosen && (state.page.is_simple || self.is_lookup) => {
-                Stage::Controls
-            }
+            None | Some(View::None) if !has_chosen => Stage::Nothing,
             _ => Stage::Whole,
         }
     }

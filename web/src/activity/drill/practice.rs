@@ -1,18 +1,17 @@
 //! The practice page: the levels with each command's strength and depth, or the summary of a set.
-//!
-//! It is the drill panel without a drill, and covers the panes as the library does.
 
-use super::DrillState;
 use super::results::Outcome;
 use super::set::DrillSet;
 use super::update::DrillEvent;
-use super::view::{render_all_drills_button, render_counts};
+use super::view::render_counts;
+use super::{DrillState, Phase};
 use crate::activity::handle::{ActivityHandle, PageRequest};
-use crate::activity::screen::quiet_unless;
+use crate::browser::site::has_content;
+use crate::session::section::Section;
+
 use crate::browser::dom::restore_lost_focus;
 use crate::browser::language::{fill, say, translate};
 use crate::browser::{random_seed, today};
-use crate::widgets::icons::{Icon, render_icon_button};
 use draw::library::Category;
 use draw::texts;
 use drills::{Command, Focus, Knowledge, Level, Pattern, Strength};
@@ -30,10 +29,9 @@ const EXAM: &str = "etcdctl";
 const REPEATS_MAX: usize = 12;
 
 #[derive(Properties, PartialEq)]
-pub(super) struct Props {
-    pub(super) page: ActivityHandle,
-    pub(super) drill: Rc<DrillState>,
-    pub(super) is_simple: bool,
+pub(crate) struct Props {
+    pub(crate) page: ActivityHandle,
+    pub(crate) drill: Rc<DrillState>,
 }
 
 /// Everything that the page is drawn from.
@@ -42,11 +40,11 @@ struct Practice<'p> {
     state: &'p Rc<DrillState>,
     patterns: &'p [Pattern],
     knowledge: Knowledge<'p>,
-    is_simple: bool,
 }
 
 #[component]
-pub(super) fn PracticePage(Props { page, drill: state, is_simple }: &Props) -> Html {
+pub(crate) fn PracticePage(Props { page, drill: state }: &Props) -> Html {
+    use_effect_with(page.clone(), |page| page.send(DrillEvent::LoadPatterns));
     let summary = state.set.as_ref().filter(|set| set.is_finished());
     use_effect_with((summary.is_some(), state.patterns.is_some()), |_| {
         restore_lost_focus("[data-testid=drill-next]".into());
@@ -54,15 +52,15 @@ pub(super) fn PracticePage(Props { page, drill: state, is_simple }: &Props) -> H
 
     let patterns = state.patterns.as_deref().map_or(&[][..], Vec::as_slice);
     let knowledge = state.knowledge(today());
-    let practice = Practice { page, state, patterns, knowledge, is_simple: *is_simple };
+    let error = if let Phase::Failed(text) = &state.phase { Some(text.clone()) } else { None };
+    let practice = Practice { page, state, patterns, knowledge };
     html! {
         <div class="practice" data-testid="practice">
             { match summary {
                 _ if state.patterns.is_none() => html! {
-                    <div key="loading">
-                        <p class="hint">{ say("Loading\u{2026}") }</p>
-                        { practice.render_footer() }
-                    </div>
+                    <p key="loading" class={if error.is_some() { "callout bad" } else { "hint" }}>
+                        { error.unwrap_or_else(|| fill("Loading\u{2026}", &[])) }
+                    </p>
                 },
                 Some(set) => practice.render_summary(set),
                 None => practice.render_overview(),
@@ -174,7 +172,7 @@ impl<'p> Practice<'p> {
                     </div>
                     <div class="practice-buttons">
                         <button
-                            class="bar quiet"
+
                             data-testid="practice-translate"
                             hidden={!has_translations}
                             onclick={self.set_callback("", |_| Focus::Translation)}
@@ -190,6 +188,7 @@ impl<'p> Practice<'p> {
                         </button>
                         <button
                             data-testid="practice-exam"
+                            hidden={!has_content(Category::Exams)}
                             onclick={self.page.callback(PageRequest::OpenExam(EXAM.into(), None))}
                         >
                             { say("Timed exam") }
@@ -204,7 +203,7 @@ impl<'p> Practice<'p> {
                         </thead>
                         <tbody>{ for rows(false) }</tbody>
                     </table>
-                    <details hidden={rare.is_none()} open={!self.is_simple || levels.len() == 1}>
+                    <details hidden={rare.is_none()} open={levels.len() == 1}>
                         <summary data-testid="practice-rare">{ rare.map(|it| say(it.title)) }</summary>
                         <table class="command-grid"><tbody>{ for rows(true) }</tbody></table>
                     </details>
@@ -243,7 +242,7 @@ impl<'p> Practice<'p> {
         html! {
             <tr
                 key={level.title}
-                class="bar"
+
                 aria-current={is_current.then_some("step")}
                 data-testid="practice-level"
                 data-passed={is_passed.to_string()}
@@ -253,7 +252,7 @@ impl<'p> Practice<'p> {
                         { fill("Level {0}", &[&(at + 1)]) }
                         <span hidden={!is_passed}>{ " \u{2713}" }</span>
                         <button
-                            class={classes!("link-like", quiet_unless(is_current))}
+                            class="link-like"
                             hidden={is_passed || level.is_rare}
                             title={say("Pass this level with one drill for each command")}
                             data-testid="practice-level-test"
@@ -296,16 +295,12 @@ impl<'p> Practice<'p> {
         }
     }
 
-    /// The way out. The legend, the other kinds of practice and the drills to repeat are quiet.
+    /// The legend, the learner's counts and the drills to repeat.
     fn render_footer(&self) -> Html {
         let page = self.page;
         let legend = STRENGTHS[..3].iter().map(|(_, _, sign, description)| {
             html! { <li><span aria-hidden="true">{ *sign }{ " " }</span>{ say(description) }</li> }
         });
-        let link = |text, testid, category| {
-            let onclick = page.callback(PageRequest::OpenLibrary(category));
-            html! { <button class="link-like" data-testid={testid} {onclick}>{ text }</button> }
-        };
         let repeat = |(id, title): &(String, String)| {
             let onclick = page.callback(PageRequest::OpenDrill(id.clone()));
             html! {
@@ -316,25 +311,10 @@ impl<'p> Practice<'p> {
         };
 
         html! {
-            <div class="practice-foot bar">
-                <ul class="quiet">{ for legend }</ul>
-                <div class="quiet">
-                    { link(say("Drills by topic"), "drill-choose", Category::Drills) }
-                    { link(say("Incidents"), "drill-incidents", Category::Incidents) }
-                    { link(say("CKA and CKS exams"), "drill-exams", Category::Exams) }
-                    { link(say("Raft puzzles"), "drill-puzzles", Category::Puzzles) }
-                </div>
-                <div class="practice-counts">
-                    { render_counts(self.state, false) }
-                    { render_all_drills_button(page, true) }
-                    { render_icon_button(
-                        Icon::Close,
-                        say("Close"),
-                        "drill-leave",
-                        page.callback(PageRequest::LeaveDrill),
-                    ) }
-                </div>
-                <div class="repeat quiet" hidden={self.state.to_repeat.is_empty()}>
+            <div class="practice-foot">
+                <ul>{ for legend }</ul>
+                { render_counts(self.state) }
+                <div class="repeat" hidden={self.state.to_repeat.is_empty()}>
                     <h3>{ say("To repeat") }</h3>
                     <ul data-testid="drill-repeat">
                         { for self.state.to_repeat.iter().take(REPEATS_MAX).map(repeat) }
@@ -375,7 +355,7 @@ impl<'p> Practice<'p> {
                         say("All commands"),
                         "",
                         "drill-practice",
-                        PageRequest::OpenPracticePage,
+                        PageRequest::OpenSection(Section::Commands),
                     ) }
                     { self.render_start_button() }
                 </div>

@@ -91,9 +91,6 @@ pub(crate) fn update(update: &mut DrillUpdate<'_>, event: DrillEvent) {
             }
         }
         DrillEvent::BeginSet(mut set) => {
-            if !update.drill().has_session {
-                update.drill_mut().release = update.state.session.params.options.profile.clone();
-            }
             set.release.clone_from(&update.drill().release);
             let Some((id, seed)) = set.upcoming(0) else { return };
             save_set(update, set);
@@ -256,7 +253,7 @@ fn receive_patterns(
             list_repeats(update);
             waiting.into_iter().for_each(|(id, seed)| request(update, id, seed));
         }
-        Err(text) if update.drill().open => {
+        Err(text) if update.drill().open || update.state.page.library.is_open() => {
             start(update, Err(fill("The drills could not be loaded: {0}", &[&text])));
         }
         Err(_) => {}
@@ -283,8 +280,7 @@ fn request(update: &mut DrillUpdate<'_>, id: Option<String>, seed: u64) {
         drill.waiting_request = Some((id, seed));
         return update.push(Effect::LoadDrills);
     };
-    // The release that one drill needed does not carry over to the next.
-    if drill.release.is_empty() || (!drill.has_session && drill.set.is_none()) {
+    if drill.release.is_empty() {
         drill.release = profile;
     }
 

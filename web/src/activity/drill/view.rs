@@ -1,7 +1,5 @@
-//! The drill panel: the task, its goals and its buttons. It takes the lesson pane's place. Without
-//! a drill, it is the practice page.
+//! The drill panel: the task, its goals and its buttons. It takes the lesson pane's place.
 
-use super::practice::PracticePage;
 use super::results::Outcome;
 use super::set::DrillSet;
 use super::update::DrillEvent;
@@ -13,10 +11,10 @@ use crate::browser::dom::keep_focus;
 use crate::browser::language::{current_code, fill, say, translate};
 use crate::browser::today;
 use crate::widgets::goals;
-use crate::widgets::icons::{Icon, render_icon_button};
+use crate::widgets::menu::{render_item, render_menu};
+use crate::widgets::render_if;
 use crate::widgets::reveal::use_reveal;
 use crate::widgets::text::{render_command_line, render_sentence};
-use draw::library::Category;
 use draw::texts;
 use drills::{Feedback, Pattern, Values};
 use frame::{Drill, GoalView};
@@ -28,9 +26,11 @@ pub(crate) struct Props {
     pub(crate) page: ActivityHandle,
     pub(crate) drill: Rc<DrillState>,
     pub(crate) setup: Option<SetupProgress>,
-    /// The library is open, and takes the place of the practice page.
-    pub(crate) in_library: bool,
-    pub(crate) is_simple: bool,
+    /// A section covers the panes.
+    pub(crate) is_covered: bool,
+    /// It is a card above the terminal or below the stage, on a small screen.
+    pub(crate) is_compact: bool,
+    pub(crate) has_stage: bool,
     /// The etcd release of the shown session.
     pub(crate) release: String,
 }
@@ -56,30 +56,17 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
             }
         }
     });
-    if drill_state.shows_practice_page() {
-        return html! {
-            <section
-                key="practice"
-                class="library-pane"
-                aria-label={say("Practice")}
-                data-testid="drill"
-                hidden={props.in_library}
-            >
-                <PracticePage
-                    page={page.clone()}
-                    drill={drill_state.clone()}
-                    is_simple={props.is_simple}
-                />
-            </section>
-        };
-    }
+    let is_shown = drill_state.open && !props.is_covered;
 
     let is_running = matches!(drill_state.phase, Phase::Open | Phase::Passed);
-    let running =
-        drill_state.drill.as_ref().zip(drill_state.pattern.as_ref()).filter(|_| is_running);
+    let running = drill_state
+        .drill
+        .as_ref()
+        .zip(drill_state.pattern.as_ref())
+        .filter(|_| is_running && is_shown);
     let next = |text| page.render_button(text, "primary wide", "drill-next", DrillEvent::Next);
     let (content, actions) = match (running, &drill_state.phase) {
-        _ if !drill_state.open => Default::default(),
+        _ if !is_shown => Default::default(),
         (Some((drill, pattern)), Phase::Passed) => {
             let text =
                 say(match drill_state.set.as_ref().filter(|set| set.upcoming(1).is_none()) {
@@ -105,11 +92,10 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
 
     html! {
         <section
-            key="drill"
-            class="pane lesson drill"
+            class={classes!("pane", "lesson", "drill", props.is_compact.then_some("compact"))}
             aria-label={say("Drill")}
             data-testid="drill"
-            hidden={!drill_state.open}
+            hidden={!is_shown}
         >
             <div
                 class="lesson-body"
@@ -118,7 +104,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
                 data-tried={(drill_state.tries > 0).to_string()}
                 data-feedback={drill_state.feedback.is_some().to_string()}
             >
-                if drill_state.open {
+                if is_shown {
                     { render_header(props) }
                     <div class="lesson-page">
                         <div class="lesson-step" ref={scroller} tabindex="0">{ content }</div>
@@ -130,43 +116,38 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
     }
 }
 
-/// The way back, the progress of the set or else the learner's score, and the button that leaves.
+/// The way back, the progress of the set or the learner's score, and the menu.
 fn render_header(props: &Props) -> Html {
     let Props { page, drill: drill_state, .. } = props;
     let set = drill_state.set.as_ref();
-    let leave = say(if drill_state.drill.is_some() { "Leave the drill" } else { "Close" });
+    let items = html! {
+        <>
+            { render_if(set.is_none() && !props.has_stage, || {
+                render_item("drill-look", say("Show the cluster"), page.callback(DrillEvent::Look))
+            }) }
+            { render_item("drill-leave", say("Leave the drill"), page.callback(PageRequest::LeaveDrill)) }
+        </>
+    };
     html! {
         <div class="lesson-head">
-            <div class="breadcrumb bar">
-                <button
-                    class="borderless back"
-                    hidden={set.is_none()}
-                    data-testid="drill-practice"
-                    onclick={page.callback(PageRequest::OpenPracticePage)}
-                >
-                    { say("Practice") }
-                </button>
-                { render_all_drills_button(page, set.is_some()) }
-                { render_counts(drill_state, set.is_some()) }
-                { for set.map(render_set_progress) }
-                <span class={drill_state.drill.is_some().then_some("quiet")}>
-                    { render_icon_button(Icon::Close, leave, "drill-leave", page.callback(PageRequest::LeaveDrill)) }
-                </span>
+            <div class="breadcrumb">
+                { page.render_button(
+                    say("Practice"),
+                    "borderless back",
+                    "drill-practice",
+                    PageRequest::OpenPracticePage,
+                ) }
+                { match set {
+                    Some(set) => render_set_progress(set),
+                    None => render_if(drill_state.phase == Phase::Passed, || render_counts(drill_state)),
+                } }
+                { render_menu("guide-menu", say("More"), say("More options"), items) }
             </div>
         </div>
     }
 }
 
-pub(super) fn render_all_drills_button(page: &ActivityHandle, hidden: bool) -> Html {
-    let onclick = page.callback(PageRequest::OpenLibrary(Category::Drills));
-    html! {
-        <button class="borderless back" {hidden} data-testid="drill-all" {onclick}>
-            { say("All drills") }
-        </button>
-    }
-}
-
-pub(super) fn render_counts(drill_state: &DrillState, hidden: bool) -> Html {
+pub(super) fn render_counts(drill_state: &DrillState) -> Html {
     let results = &drill_state.results;
     let repeat = drill_state.to_repeat.len();
     let text = texts(match repeat {
@@ -175,8 +156,7 @@ pub(super) fn render_counts(drill_state: &DrillState, hidden: bool) -> Html {
     });
     html! {
         <span
-            class="place quiet"
-            {hidden}
+            class="place"
             title={say("Drills passed today, and passed in a row without help")}
             data-testid="drill-counts"
         >
@@ -232,7 +212,8 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
         goals::render_goal(at, &goal, text, "en", Html::default())
     };
     let goals = drill_state.goals.iter().enumerate().map(goal).collect();
-    let is_goal_box_hidden = drill_state.set.is_some() && (is_passed || drill_state.tries == 0);
+    // The goals repeat the task, so they are shown for their feedback.
+    let is_goal_box_hidden = is_passed || drill_state.tries == 0;
     let hint = |is_shown: bool, template: &str, testid: &'static str| {
         html! {
             <div hidden={!is_shown} data-testid={testid}>
@@ -312,6 +293,7 @@ fn render_task_actions(props: &Props) -> Html {
         <>
             <button
                 key="hint"
+                class="hint-button"
                 data-testid="drill-hint"
                 disabled={drill_state.shows_hint}
                 onclick={page.callback(DrillEvent::Hint)}
@@ -320,6 +302,7 @@ fn render_task_actions(props: &Props) -> Html {
             </button>
             <button
                 key="solution"
+                class="borderless"
                 data-testid="drill-solution"
                 onclick={page.callback(DrillEvent::Solution)}
             >
@@ -328,7 +311,7 @@ fn render_task_actions(props: &Props) -> Html {
             { render_reset_button(props) }
             { page.render_button(
                 say(if drill_state.shows_solution { "Next" } else { "Skip" }),
-                "",
+                "borderless",
                 "drill-skip",
                 DrillEvent::Skip,
             ) }
@@ -338,6 +321,6 @@ fn render_task_actions(props: &Props) -> Html {
 
 fn render_reset_button(props: &Props) -> Html {
     let is_needed = props.drill.feedback.as_ref().is_some_and(|it| it.needs_reset);
-    let class = if is_needed { "primary" } else { "" };
+    let class = if is_needed { "primary" } else { "borderless" };
     props.page.render_button(say("Reset"), class, "drill-reset", DrillEvent::Reset)
 }

@@ -21,6 +21,13 @@ pub(crate) struct Props {
 pub(crate) fn AnswerField(props: &Props) -> Html {
     let input = use_node_ref();
     let is_refused = use_state(|| false);
+    let is_empty = use_state_eq(|| true);
+    let oninput = {
+        let is_empty = is_empty.setter();
+        move |event: InputEvent| {
+            is_empty.set(event.target_unchecked_into::<HtmlInputElement>().value().is_empty())
+        }
+    };
     // Enter clicks the button too. A sandboxed frame would block the form's own submission.
     let onclick = {
         let page = props.page.clone();
@@ -55,8 +62,15 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
                 spellcheck="false"
                 readonly={props.disabled}
                 data-testid="lesson-answer"
+                {oninput}
             />
-            <button type="submit" disabled={props.disabled} data-testid="lesson-answer-submit" {onclick}>
+            <button
+                type="submit"
+                hidden={*is_empty}
+                disabled={props.disabled}
+                data-testid="lesson-answer-submit"
+                {onclick}
+            >
                 { say("Check") }
             </button>
             <span class="reason" role="status" hidden={!*is_refused}>

@@ -56,6 +56,8 @@ pub(crate) struct LearningState {
     pub(crate) loading_id: Option<String>,
     /// The error if a lesson could not be loaded.
     pub(crate) load_error: Option<String>,
+    /// What loading a progress file has reported.
+    pub(crate) import_result: Option<Result<String, String>>,
     pub(crate) run: Run,
     /// The "show me" run, shown in place of `run` on a temporary branch.
     pub(crate) demo_run: Option<Run>,

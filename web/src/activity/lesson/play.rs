@@ -268,7 +268,7 @@ pub(super) fn show_step(update: &mut LessonUpdate<'_>, at: usize, id: Option<Str
             (run.evaluation_call, run.phase) = (0, Phase::Open);
             restore_speed(update);
             // During a set-up the end was already shown, and the learner may have left its pane.
-            if update.run().target < at && !update.state.page.library.open {
+            if update.run().target < at && !update.state.page.library.is_open() {
                 update.state.reduce(Event::Show(Pane::Lesson));
             }
             if update.run().target < at {
@@ -363,7 +363,7 @@ fn on_step_ready(update: &mut LessonUpdate<'_>) {
         update.push(Effect::RestoreFocus("[data-testid=lesson-title]".into()));
         update.push(Effect::Highlight(opening_highlights(&step)));
         // A small screen shows only one pane, and the solution runs in the terminal.
-        if shows_solution && !update.state.page.library.open {
+        if shows_solution && !update.state.page.library.is_open() {
             update.state.reduce(Event::Show(Pane::Console));
         }
         if step.holds_time && is_own && !update.env.has_queued_input {

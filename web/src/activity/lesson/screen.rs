@@ -7,6 +7,7 @@ use crate::activity::screen::{Controls, Replays, Screen, Stage, Tips};
 use crate::activity::workbench::Workbench;
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::session::replay::leader;
+use crate::session::section::Section;
 use crate::views::{Height, Tab, is_about_raft};
 use draw::library::{Category, is_demonstration};
 use draw::texts;
@@ -184,12 +185,6 @@ fn highlights(lesson: &Lesson) -> impl Iterator<Item = &HighlightTarget> {
     lesson.steps.iter().flat_map(|step| &step.highlights)
 }
 
-/// The first step of a lesson about Raft already shows messages or members.
-fn needs_diagram(lesson: &Lesson) -> bool {
-    highlights(lesson).next() == Some(&HighlightTarget::Messages)
-        || highlights(lesson).any(is_about_raft)
-}
-
 /// The action on a member, or the healing, that a `lab` command stands for.
 fn find_action(command: &str, frame: &Frame) -> Option<Action> {
     use ProcessAction::{Kill, Pause, Resume, Start, Stop};
@@ -202,13 +197,30 @@ fn find_action(command: &str, frame: &Frame) -> Option<Action> {
 }
 
 impl LearningState {
+    /// Whether the open lesson is made to be presented.
+    pub(crate) fn is_demonstration(&self) -> bool {
+        self.lesson.as_ref().is_some_and(|lesson| {
+            super::timed::is_timed(lesson)
+                || self.cards().iter().any(|it| it.id == lesson.id && is_demonstration(it))
+        })
+    }
+
+    /// The section that lists the open lesson, incident or exam.
+    pub(crate) fn section(&self) -> Section {
+        if self.is_demonstration() {
+            Section::Demonstrations
+        } else {
+            Section::listing(self.category())
+        }
+    }
+
     pub(crate) fn stage(&self) -> Stage {
         if self.is_exam_running() { Stage::Nothing } else { Stage::Whole }
     }
 
     pub(crate) fn screen(&self, state: &Workbench) -> Screen {
         let is_presenting = state.page.is_presenting;
-        let is_calm = state.page.is_simple && !is_presenting;
+        let is_calm = !is_presenting;
         let screen = Screen {
             has_guide: true,
             stage: self.stage(),
@@ -223,8 +235,7 @@ impl LearningState {
         let step = self.current_step();
         let is_lesson = self.category() == Category::Lessons;
         let reached = lesson.steps.len().min(run.step_index.max(run.target) + 1);
-        let introduced =
-            Some(&lesson.steps[..reached]).filter(|_| is_lesson && state.page.is_simple);
+        let introduced = Some(&lesson.steps[..reached]).filter(|_| is_lesson);
         let is_watchable =
             self.is_about_replay(run) && matches!(onward, Onward::Task | Onward::Reveal);
         let is_watching = StepPhase::of(run, onward) == StepPhase::Watch;
@@ -232,12 +243,13 @@ impl LearningState {
 
         Screen {
             has_result: is_lesson && run.phase == Phase::Passed,
+            points_at_diagram: is_lesson
+                && step.is_some_and(|step| {
+                    step.highlights
+                        .iter()
+                        .any(|it| is_about_raft(it) || *it == HighlightTarget::Messages)
+                }),
             height: self.height(lesson, state),
-            tabs: introduced.map(|steps| {
-                let with_members =
-                    |step| tabs_of(step).chain(step.uses_members.then_some(Tab::Members));
-                steps.iter().rev().flat_map(with_members).collect()
-            }),
             controls: Controls { is_calm, ..self.controls(introduced, is_watching, state) },
             primary: match (step, onward) {
                 (None, Onward::Task) => {
@@ -287,7 +299,7 @@ impl LearningState {
 
         of_views.max(match state.session.has_machines() {
             false if 2 * about_raft > lesson.steps.len() => Height::Tall,
-            false if needs_diagram(lesson) => Height::Chart,
+            false if about_raft > 0 => Height::Chart,
             _ if (0..lesson.steps.len()).any(is_explained) => Height::Chart,
             _ => Height::Strip,
         })
@@ -324,9 +336,6 @@ impl LearningState {
                 .and_then(|it| find_action(&it, &state.session.diagram.stable_frame)),
             needs_quorum: has_spot(HighlightTarget::Quorum),
             needs_logs: has_spot(HighlightTarget::Log),
-            needs_present: self.lesson.as_ref().is_some_and(|lesson| {
-                self.cards().iter().any(|it| it.id == lesson.id && is_demonstration(it))
-            }),
             hides_faults: !is_in_use
                 && introduced.is_some_and(|steps| !steps.iter().any(uses_faults)),
             ..Controls::default()
@@ -345,11 +354,12 @@ impl LearningState {
         let current = &steps[steps.len().saturating_sub(1)..];
         let is_old = state.session.params.options.profile == "3.3";
         let (v2, v3) = match (chooses(current, v2), chooses(current, v3)) {
-            _ if self.is_exam_running() => return Tips::None,
+            // They would be hints.
+            _ if self.is_exam_running() || !self.allows_help() => return Tips::None,
             (false, false) => (is_old || chooses(steps, v2), !is_old || chooses(steps, v3)),
             chosen => chosen,
         };
-        Tips::Within { v2, v3, has_offers: self.allows_help() }
+        Tips::Within { v2, v3 }
     }
 
     /// What the primary button does while the step is open, if there is one.

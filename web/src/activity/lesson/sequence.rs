@@ -177,7 +177,7 @@ pub(super) fn begin_walkthrough(update: &mut LessonUpdate<'_>) {
             update.state.reduce(Event::Tab(Some(Tab::Inside)));
         }
     }
-    if !update.state.page.library.open {
+    if !update.state.page.library.is_open() {
         update.state.reduce(Event::Show(Pane::Cluster));
     }
 

@@ -5,12 +5,14 @@ use super::whiteboard::play::ImpossibleClaim;
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::{current_code, current_language, fill, say};
+use crate::browser::site::Embed;
+use crate::session::section::Section;
 use crate::session::state::Position;
 use crate::views::board::{BoardEvent, BoardPanes, render_properties};
 use crate::widgets::player::{Autoplay, Button, Command, Player, use_player};
+use crate::widgets::render_if;
 use crate::widgets::{ByIdentity, player};
 use draw::board::{lost_entry, move_count};
-use draw::library::Category;
 use frame::board::whiteboard::{Kind, Question};
 use frame::board::{Board, BoardMember, Move, Payoff, Puzzle, Verdict};
 use gloo::timers::callback::Timeout;
@@ -180,14 +182,10 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
                     { fill("Hint ({0})", &[&hints_left]) }
                 </button>
                 <button data-testid="puzzle-restart" onclick={restart}>{ say("Restart") }</button>
-                {
-                    page.render_button(
-                    say("All puzzles"),
-                    "",
-                    "puzzle-list",
-                    PageRequest::OpenLibrary(Category::Puzzles),
-                )
-                }
+                { render_if(!Embed::is_activity(), || {
+                    let list = PageRequest::OpenSection(Section::Puzzles);
+                    page.render_button(say("All puzzles"), "", "puzzle-list", list)
+                }) }
             </div>
         </BoardPanes>
     }
@@ -325,7 +323,7 @@ fn render_explanation(props: &Props) -> Html {
     let Props { page, puzzle, .. } = props;
     let place = find_place(props);
     let is_listed = place.is_some();
-    let next = place.and_then(|(.., next)| next).map(|id| {
+    let next = place.and_then(|(.., next)| next).filter(|_| !Embed::is_activity()).map(|id| {
         let onclick = page.callback(PageRequest::OpenPuzzle(id));
         html! {
             <button class="primary" data-focus="" data-testid="puzzle-next" {onclick}>

@@ -7,9 +7,11 @@ use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::workbench::Workbench;
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{current_language, fill, say};
+use crate::browser::site::Embed;
 use crate::widgets::figure::{render_figure, use_drawing};
 use crate::widgets::icons::render_logo;
 use crate::widgets::player::{Button, Command, Player, Position};
+use crate::widgets::render_if;
 use crate::widgets::save_picture::render_picture_menu;
 use crate::widgets::size::use_size;
 use crate::widgets::text::PRODUCT_NAME;
@@ -108,8 +110,7 @@ fn StoryPage(props: &Props) -> Html {
     use_story_effects(props);
     // A bet disables its buttons, and the focus would be lost with them.
     use_effect_with((story.place.scene, story.bet), |_| {
-        let onward = element_by_testid("story-summary").or_else(|| element_by_testid("story-next"));
-        _ = onward.map(|it| it.focus())
+        _ = element_by_testid("story-next").map(|it| it.focus())
     });
     // An experiment cannot begin while its cluster is being set up, which takes seconds.
     let shown_run = use_mut_ref(|| None);
@@ -139,7 +140,9 @@ fn StoryPage(props: &Props) -> Html {
                 <div>
                     { render_picture_menu("scene") }
                     { props.language_select.clone() }
-                    { page.render_button(say("Skip to the playground"), "", "story-skip", PageRequest::SkipStory) }
+                    { render_if(!Embed::is_activity(), || {
+                        page.render_button(say("Skip to the playground"), "", "story-skip", PageRequest::SkipStory)
+                    }) }
                 </div>
             </div>
             <div class="story-main" role="main">
@@ -194,12 +197,8 @@ fn render_player(Props { page, story, scene_count, .. }: &Props, is_set_up: bool
         is_available: is_set_up || story.phase != Phase::Before,
         ..player.button(Command::Next)
     };
-    let mut skip = html! { <span hidden=true /> };
-    // Programs expect `story-next` to lead from the last scene to the lesson, so it skips the summary.
     if is_last && story.phase == Phase::After && !story.shows_ending {
-        skip = Button { label: say("Skip"), is_primary: false, command: None, ..next }.render();
         next = Button {
-            testid: "story-summary".into(),
             onclick: page.callback(StoryEvent::ShowEnding),
             ..player.button(Command::Next)
         };
@@ -212,7 +211,6 @@ fn render_player(Props { page, story, scene_count, .. }: &Props, is_set_up: bool
             "story-take-over",
             PageRequest::TakeOverStory,
         ),
-        skip,
         next.render(),
     ];
     player.render("story-foot", &buttons)

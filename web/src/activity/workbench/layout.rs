@@ -32,6 +32,15 @@ impl Layout {
     }
 }
 
+/// The groups of controls that the menu of views adds to a lesson or a drill.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct AddedControls {
+    /// Faults, time and the quorum gauge.
+    pub(crate) cluster: bool,
+    /// The view's filters and switches.
+    pub(crate) tools: bool,
+}
+
 /// A pane of the page. A small screen shows one at a time, and a large screen can maximise one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Pane {

@@ -1,16 +1,15 @@
-//! The library page's state: whether it covers the panes, its filters and its contents.
+//! The state of the pages that list activities: which is shown, its filters and its contents.
 
-use draw::library::{Category, Contents};
+use crate::session::section::Section;
+use draw::library::Contents;
 use std::rc::Rc;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Library {
-    pub(crate) open: bool,
-    /// The learner's home is shown above the lists.
-    pub(crate) shows_home: bool,
-    pub(crate) category: Category,
+    pub(crate) section: Option<Section>,
     /// The audience whose lessons are listed; `None` for all.
     pub(crate) audience: Option<&'static str>,
+    /// The text in the header's search field. Its results cover whatever else is shown.
     pub(crate) query: String,
     /// `None` until the download has finished.
     pub(crate) contents: Option<Result<Rc<Contents>, String>>,
@@ -18,15 +17,19 @@ pub(crate) struct Library {
 
 impl Library {
     pub(crate) fn to_closed(&self) -> Library {
-        Library { open: false, ..self.clone() }
+        Library { section: None, query: String::new(), ..self.clone() }
     }
 
     pub(crate) fn contents(&self) -> Option<&Contents> {
         self.contents.as_ref()?.as_deref().ok()
     }
 
-    /// Whether it is open on the lessons for this audience.
-    pub(crate) fn shows_lessons_for(&self, audience: Option<&str>) -> bool {
-        self.open && self.category == Category::Lessons && self.audience == audience
+    pub(crate) fn is_searching(&self) -> bool {
+        !self.query.trim().is_empty()
+    }
+
+    /// Whether a section or the search results cover the panes.
+    pub(crate) fn is_open(&self) -> bool {
+        self.section.is_some() || self.is_searching()
     }
 }

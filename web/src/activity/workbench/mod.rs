@@ -21,7 +21,7 @@ use crate::session::timeline::TimelineEvent;
 use crate::views::Tab;
 use crate::widgets::ByIdentity;
 use frame::{FromLab, Measurement};
-use layout::{Layout, Pane};
+use layout::{AddedControls, Layout, Pane};
 use page::{Dialog, PageEvent, PageState};
 use std::rc::Rc;
 use terminal::{TerminalEvent, TerminalState};
@@ -37,6 +37,8 @@ pub(crate) struct Workbench {
     pub(crate) chosen_layout: Option<Layout>,
     /// The user has chosen `/registry` in a cluster without Kubernetes.
     pub(crate) has_chosen_registry: bool,
+    /// The controls that the user has asked for, although the step does not need them.
+    pub(crate) added_controls: AddedControls,
     pub(crate) benchmark: BenchmarkState,
     pub(crate) sights: Rc<Vec<sights::Sight>>,
     /// It moves on to the next session that the page shows.
@@ -78,6 +80,7 @@ pub(crate) enum Event {
     /// Shows the `/registry` tab of a cluster without Kubernetes, until another tab is chosen.
     OfferRegistry,
     Layout(Layout),
+    AddControls(AddedControls),
     Benchmark(BenchmarkState),
     Replay(ReplayEvent),
     Fatal(String),
@@ -92,6 +95,7 @@ impl Workbench {
             maximised: None,
             chosen_layout: None,
             has_chosen_registry: false,
+            added_controls: AddedControls::default(),
             benchmark: BenchmarkState::Idle,
             sights: Rc::default(),
         };
@@ -124,6 +128,7 @@ impl Workbench {
                 (self.session.diagram.selected, self.session.diagram.replays) = Default::default();
                 self.session.diagram.close_explanation();
             }
+            Event::AddControls(controls) => self.added_controls = controls,
             Event::CloseExplanation => self.session.diagram.close_explanation(),
             Event::KeyPrefix(prefix) => {
                 self.session.subjects.key_prefix = prefix.map(|it| ByIdentity(it.into()))

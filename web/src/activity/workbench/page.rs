@@ -4,6 +4,7 @@ use super::Event;
 use super::layout::Pane;
 use super::library::Library;
 use super::settings::Settings;
+use crate::session::section::Section;
 use crate::terminal::cheat_sheet::CheatSheetState;
 use crate::terminal::line_editor::History;
 use crate::views::{Tab, View};
@@ -31,14 +32,6 @@ pub(crate) struct PageState {
     pub(crate) hides_heartbeats: bool,
     /// Presenter mode is on.
     pub(crate) is_presenting: bool,
-    /// The simple view is on: rarely used controls are in menus.
-    pub(crate) is_simple: bool,
-    /// A touch screen shows its quiet controls.
-    pub(crate) reveals_controls: bool,
-    /// The user has switched the simple view off, so no lesson switches it on again.
-    pub(crate) has_left_simple: bool,
-    /// The URL is bare. Any other says which view it means.
-    pub(crate) takes_saved_view: bool,
     /// The user has been told that the storage is full or blocked.
     pub(crate) has_storage_warning: bool,
     pub(crate) dialog: Dialog,
@@ -70,9 +63,7 @@ pub(crate) enum Dialog {
     Share,
     Slides,
     ExamResult,
-    Assign,
     Assignment,
-    Results,
     Linearizability,
 }
 
@@ -84,15 +75,12 @@ pub(crate) enum PageEvent {
     Settings(Settings),
     CheatSheet(CheatSheetState),
     Library(Library),
+    Section(Section),
     View(View),
     KeyPicture(KeyPicture),
     Keepalives(bool),
     Heartbeats(bool),
     Present(bool),
-    /// Enters the simple view, unless the user has left it.
-    OfferSimple,
-    Simple(bool),
-    RevealControls(bool),
     Open(Dialog),
     AssignQuestion(String),
     AssignDraft(String),
@@ -118,22 +106,22 @@ impl PageState {
     pub(crate) fn new(params: &crate::session::params::Params) -> PageState {
         PageState {
             notices: Rc::new(params.warnings.clone()),
-            is_simple: params.is_simple,
-            is_presenting: params.is_presented,
-            has_left_simple: params.is_full,
-            takes_saved_view: params.is_bare,
-            window: (1366, 768),
 
+            is_presenting: params.is_presented,
+            library: Rc::new(Library { section: params.section, ..Library::default() }),
+            window: (1366, 768),
             ..PageState::default()
         }
+    }
+
+    fn show_section(&mut self, section: Section) {
+        self.library = Rc::new(Library { section: Some(section), ..self.library.to_closed() });
+        (self.dialog, self.is_presenting) = (Dialog::None, false);
     }
 
     pub(crate) fn reduce(&mut self, event: PageEvent) {
         match event {
             PageEvent::SettingsLoaded(settings, history) => {
-                if let Some(is_simple) = settings.is_simple.filter(|_| self.takes_saved_view) {
-                    self.reduce(PageEvent::Simple(is_simple));
-                }
                 self.settings = settings;
                 self.history = Rc::new(history);
             }
@@ -145,17 +133,16 @@ impl PageState {
             PageEvent::Keepalives(on) => self.keepalives = on,
             PageEvent::Heartbeats(on) => self.hides_heartbeats = !on,
             PageEvent::Present(on) => self.is_presenting = on,
-            PageEvent::OfferSimple => self.is_simple |= !self.has_left_simple,
-            PageEvent::Simple(on) => (self.is_simple, self.has_left_simple) = (on, !on),
-            PageEvent::RevealControls(on) => self.reveals_controls = on,
             PageEvent::Open(dialog) => self.dialog = dialog,
             PageEvent::AssignQuestion(id) => {
                 self.question = Some(id);
-                self.dialog = Dialog::Assign;
+                self.show_section(Section::Assignments);
             }
             PageEvent::AssignDraft(id) => {
-                (self.assigned_draft, self.dialog) = (Some(id), Dialog::Assign)
+                self.assigned_draft = Some(id);
+                self.show_section(Section::Assignments);
             }
+            PageEvent::Section(section) => self.show_section(section),
             PageEvent::EditDemonstration(on) => {
                 let next = self.demonstration_editor.map_or(0, |number| number + 1);
                 self.demonstration_editor = on.then_some(next);

@@ -23,8 +23,6 @@ pub(crate) struct Settings {
     pub(crate) shows_tips: bool,
     /// The chosen etcd release, one of [`PROFILES`]. `None` until the user chooses.
     pub(crate) profile: Option<&'static str>,
-    /// Whether the simple view is on. `None` until the user has been in it.
-    pub(crate) is_simple: Option<bool>,
     pub(crate) panes: PaneSizes,
     /// The pixels that are added to the size of the terminal's font.
     pub(crate) text_size: u8,
@@ -36,7 +34,7 @@ impl Default for Settings {
             completion: true,
             shows_tips: true,
             profile: None,
-            is_simple: None,
+
             panes: PaneSizes::default(),
             text_size: 0,
         }
@@ -78,7 +76,7 @@ impl Settings {
             match word {
                 "completion=0" => settings.completion = false,
                 "teacher=0" => settings.shows_tips = false,
-                "view=simple" | "view=full" => settings.is_simple = Some(word == "view=simple"),
+
                 _ if word.starts_with("text=") => {
                     let mut sizes = TEXT_SIZES.iter().map(|it| it.0);
                     settings.text_size = sizes.find(|it| word == format!("text={it}")).unwrap_or(0);
@@ -113,9 +111,6 @@ impl Settings {
         );
         if let Some(profile) = self.profile {
             text += &format!(" profile={profile}");
-        }
-        if let Some(is_simple) = self.is_simple {
-            text += if is_simple { " view=simple" } else { " view=full" };
         }
         if self.text_size > 0 {
             text += &format!(" text={}", self.text_size);
@@ -204,16 +199,9 @@ mod tests {
                         tall_strip: 80,
                     };
                     for panes in [PaneSizes::default(), moved] {
-                        let is_simple = profile.map(|_| completion);
                         let text_size = if completion { 0 } else { 4 };
-                        let settings = Settings {
-                            completion,
-                            shows_tips,
-                            profile,
-                            is_simple,
-                            panes,
-                            text_size,
-                        };
+                        let settings =
+                            Settings { completion, shows_tips, profile, panes, text_size };
                         assert_eq!(Settings::parse(&settings.to_text()), settings);
                     }
                 }
@@ -222,6 +210,7 @@ mod tests {
         for panes in ["1,50,50", "20,50", "20,50,50,50", "a,b,c", "20,50,999", ""] {
             assert_eq!(Settings::parse(&format!("panes={panes}")), Settings::default(), "{panes}");
         }
+        assert_eq!(Settings::parse("view=full"), Settings::default());
         assert_eq!(Settings::parse("nonsense \u{0} completion=9 profile=2.0"), Settings::default());
     }
 }

@@ -1,12 +1,12 @@
 //! Carries out the messages of the activities' components.
 
 use super::effects::send;
-use super::{Controller, drill, exam, lesson, manual, puzzle, scenario, story};
+use super::{Controller, address, drill, exam, lesson, manual, puzzle, scenario, story};
 use crate::activity::handle::{ActivityHandle, ActivityOwner, Message, PageRequest};
 use crate::activity::learner::progress::StepOutcome;
 use crate::activity::puzzle::update::PuzzleEvent;
 use crate::activity::workbench::page::{Dialog, PageEvent};
-use crate::app::library::{open_library, with_library};
+use crate::app::library::{open_section, with_library};
 use crate::app::presenting::set_presenting;
 use crate::session::handle::SessionOwner;
 use std::rc::Rc;
@@ -36,7 +36,7 @@ impl ActivityOwner for Controller {
 
 fn handle_page_request(controller: &Rc<Controller>, request: PageRequest) {
     match request {
-        PageRequest::OpenLibrary(category) => open_library(controller, category, None),
+        PageRequest::OpenSection(section) => open_section(controller, section),
         PageRequest::LoadLibrary => with_library(controller, |_| {}),
         PageRequest::Present => set_presenting(controller, true),
         PageRequest::OpenLesson(id) => lesson::begin_lesson(controller, id),
@@ -60,7 +60,7 @@ fn handle_page_request(controller: &Rc<Controller>, request: PageRequest) {
         PageRequest::OpenWhiteboard(logs) => puzzle::open_whiteboard(controller, Some(&logs)),
         PageRequest::StoreLogs(logs) => {
             puzzle::store_logs(controller, logs);
-            lesson::update_url(controller);
+            address::update_url(controller);
         }
         PageRequest::RecordSolved(id) => {
             send(controller, PuzzleEvent::Solved(id, StepOutcome::Unaided))

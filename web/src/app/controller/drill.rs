@@ -1,9 +1,10 @@
 //! Connects drills to the browser. Each has a separate session.
 
 use super::Controller;
+use super::address::leave_for;
+use super::address::update_url;
 use super::effects::send;
 use super::input_queue::discard_queued_input;
-use super::lesson::update_url;
 use super::requests::focus_console;
 use super::sessions::Presence;
 use super::switch::{
@@ -24,6 +25,7 @@ use crate::browser::random_seed;
 use crate::browser::storage::Stores;
 use crate::session::branches::SeekTarget;
 use crate::session::params::Params;
+use crate::session::section::Section;
 use crate::views::Tab;
 use crate::widgets::ByIdentity;
 use drills::View;
@@ -43,6 +45,7 @@ pub(crate) static HOOKS: Hooks = Hooks {
 fn on_drill_transition(controller: &Rc<Controller>, presence: Presence) {
     let is_shown = presence == Presence::Shown;
     let before = Rc::clone(&controller.state().activities.drill);
+    adopt_playground_release(controller);
     update_drill(controller, |drill_state| {
         if presence == Presence::Absent {
             *drill_state = drill_state.without_drill();
@@ -56,13 +59,18 @@ fn on_drill_transition(controller: &Rc<Controller>, presence: Presence) {
     if presence == Presence::Absent {
         controller.prepared.take();
     }
-    if before.shows_practice_page() {
-        Stores::of_browser().remove_own(SET_KEY);
-        update_url(controller);
-    } else if is_shown && before.set.is_some() {
+    if is_shown && before.set.is_some() {
         show_pattern_view(controller);
     } else if before.is_in_set() {
         controller.dispatch(Event::Tab(None));
+    }
+}
+
+/// The release that a lesson or one drill needed does not carry over to the next drill.
+fn adopt_playground_release(controller: &Rc<Controller>) {
+    if presence_of(controller, ActivityKind::Playground) == Presence::Shown {
+        let release = controller.state().session.params.options.profile.clone();
+        update_drill(controller, |state| state.release = release);
     }
 }
 
@@ -72,8 +80,7 @@ fn show_pattern_view(controller: &Rc<Controller>) {
     let Some(pattern) = &state.pattern else { return };
     controller.dispatch(Event::Tab(match pattern.view {
         View::Keys => Some(Tab::Keys),
-        // Outside a set, that tab would cover controls that programs click.
-        View::Members if state.set.is_some() => Some(Tab::Members),
+        View::Members => Some(Tab::Members),
         _ => None,
     }));
 }
@@ -88,6 +95,7 @@ pub(crate) fn request_drill(controller: &Rc<Controller>, id: Option<String>, see
         end_activity(controller, ActivityKind::Drill, owner);
     }
     controller.dispatch(Event::Show(Pane::Console));
+    adopt_playground_release(controller);
     update_drill(controller, |drill_state| {
         drill_state.returns_to_lesson =
             if before.open { before.returns_to_lesson } else { owner == ActivityKind::Lesson };
@@ -98,12 +106,12 @@ pub(crate) fn request_drill(controller: &Rc<Controller>, id: Option<String>, see
     send(controller, DrillEvent::Request(id, seed));
 }
 
-/// Loads the stored results, and opens the drill or the practice page that the URL names.
+/// Loads the stored results, and opens the drill or the set that the URL names.
 pub(crate) fn start_drill_from_url(controller: &Rc<Controller>) {
     update_drill(controller, |state| state.results = Results::load(&Stores::of_browser()));
+    adopt_playground_release(controller);
     let params = Rc::clone(&controller.state().session.params);
     let seed = params.options.seed;
-    let is_other = params.lesson.is_some() || params.story.is_some() || params.puzzle.is_some();
 
     match params.drill.clone() {
         Some(id) if id == crate::activity::drill::LINEARIZABILITY => {
@@ -112,60 +120,42 @@ pub(crate) fn start_drill_from_url(controller: &Rc<Controller>) {
         Some(id) if !controller.state().session.is_opening => {
             request_drill(controller, Some(id), seed);
         }
-        None if params.is_practice && !is_other => open_drill_panel(controller),
         _ => {}
     }
-    if params.is_practice && !is_other {
+    if params.is_in_set || params.section == Some(Section::Commands) {
         send(controller, DrillEvent::RestoreSet(params.drill.clone().map(|id| (id, seed))));
     }
 }
 
-/// Opens the practice page, or returns to a suspended drill. It does not end a drill.
-pub(crate) fn open_drill_panel(controller: &Rc<Controller>) {
-    if controller.refuse_if_attached() {
-        return;
-    }
-    if controller.state().activities.drill.open {
-        return controller.dispatch(Event::Show(Pane::Console));
-    }
-    let returns_to_lesson = current_activity(controller).kind == ActivityKind::Lesson;
-    // Without a drill, the practice page covers the playground.
+/// Returns to the drill that is running behind another page.
+pub(crate) fn resume_drill(controller: &Rc<Controller>) {
     show_activity(controller, ActivityKind::Drill);
     controller.dispatch(Event::Show(Pane::Console));
-    update_drill(controller, |drill_state| {
-        (drill_state.open, drill_state.returns_to_lesson) = (true, returns_to_lesson);
-    });
-    // While a stored session is being opened, the address still has to name it.
-    if !controller.state().session.is_opening {
-        update_url(controller);
-    }
-    send(controller, DrillEvent::LoadPatterns);
 }
 
 /// Ends the drill and its set, and shows the grid of commands.
 pub(crate) fn show_practice_page(controller: &Rc<Controller>) {
-    Stores::of_browser().remove_own(SET_KEY);
-    end_with_summary(controller, None);
+    leave_for(controller, Section::Commands, leave_drill);
 }
 
 pub(crate) fn finish_set(controller: &Rc<Controller>) {
     let set = controller.state().activities.drill.set.clone();
-    if set.as_ref().is_some_and(|it| it.is_review) {
-        leave_drill(controller);
-        crate::app::library::open_lessons(controller);
-    } else {
-        end_with_summary(controller, set);
+    if set.is_some_and(|it| it.is_review) {
+        return leave_for(controller, Section::Lessons, leave_drill);
     }
+    // The set stays, for its summary.
+    leave_for(controller, Section::Commands, |controller| {
+        discard_queued_input(controller);
+        end_activity(controller, ActivityKind::Drill, ActivityKind::Playground);
+    });
 }
 
-fn end_with_summary(controller: &Rc<Controller>, set: Option<DrillSet>) {
-    let returns_to_lesson = controller.state().activities.drill.returns_to_lesson;
-    discard_queued_input(controller);
-    end_activity(controller, ActivityKind::Drill, ActivityKind::Playground);
-    open_drill_panel(controller);
-    update_drill(controller, |state| {
-        (state.set, state.returns_to_lesson) = (set, returns_to_lesson)
-    });
+/// Drops the summary of a finished set.
+pub(crate) fn forget_finished_set(controller: &Rc<Controller>) {
+    if controller.state().activities.drill.set.as_ref().is_some_and(DrillSet::is_finished) {
+        Stores::of_browser().remove_own(SET_KEY);
+        update_drill(controller, |state| state.set = None);
+    }
 }
 
 /// Downloads the patterns.
@@ -192,8 +182,10 @@ pub(crate) fn start_drill(controller: &Rc<Controller>, id: String) {
 /// Opens a drill on the active session, which is about to be replayed from a recording.
 pub(crate) fn adopt_drill_session(controller: &Rc<Controller>, id: String, target: SeekTarget) {
     controller.dispatch(Event::Show(Pane::Console));
+    let release = controller.state().session.params.options.profile.clone();
     update_drill(controller, |drill_state| {
         *drill_state = drill_state.with_new_drill(Drill { id, ..Drill::default() });
+        drill_state.release = release;
         drill_state.resume_target = Some(target);
     });
 }

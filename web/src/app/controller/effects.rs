@@ -2,10 +2,11 @@
 //!
 //! The rules are in the second wasm module. Only [`send`] and [`notify`] are in the first.
 
+use super::address::{push_history_entry, update_url};
 use super::input_queue::queued_commands;
 use super::lesson::{
-    leave_lesson, open_highlighted_tab, push_history_entry, report_lesson_load_failure,
-    run_lesson_lines, start_lesson_session, update_url,
+    leave_lesson, open_highlighted_tab, report_lesson_load_failure, run_lesson_lines,
+    start_lesson_session,
 };
 use super::second_module::with_second_module;
 use super::seek::{fork, seek_now};

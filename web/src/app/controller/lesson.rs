@@ -1,13 +1,14 @@
 //! Connects lessons to the browser: fetches them, chooses their session, and follows the URL.
 
 use super::Controller;
+use super::address::leave_for;
+use super::address::{push_history_entry, update_url};
 use super::effects::{notify, send};
 use super::exam::{on_exam_task_shown, replay_exam_task};
 use super::input_queue::{discard_queued_input, has_queued_input};
 use super::scenario::{download_catalogue, fetch_scenario};
 use super::second_module::with_second_module;
 use super::sessions::Presence;
-use super::story::open_story;
 use super::switch::{
     Hooks, claim_unused_session, end_activity, notify_activities, presence_of, show_activity,
     start_activity,
@@ -23,16 +24,16 @@ use crate::activity::lesson::{
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::activity::workbench::{Event, settings};
-use crate::app::library::{open_lessons, open_library};
+use crate::app::library::open_section;
 use crate::browser::dom::focus_title;
 use crate::browser::fetch::fetch;
 use crate::browser::language;
 use crate::browser::language::fill;
 use crate::browser::storage::Stores;
 use crate::session::params::{LessonLink, Params};
+use crate::session::section::Section;
 use crate::session::{HOST, params};
 use crate::views::{Tab, View};
-use draw::library::Category;
 use frame::{HighlightTarget, Lesson, LessonIndex};
 use js_sys::Uint8Array;
 use std::rc::Rc;
@@ -71,7 +72,7 @@ pub(crate) fn open_lesson_from_url(controller: &Rc<Controller>) {
             if let Some((lesson, step)) = place {
                 open_lesson_at(controller, lesson, Some(step));
             } else if !controller.state().session.params.course.is_empty() {
-                crate::app::library::open_library(controller, Category::Lessons, None);
+                open_section(controller, Section::Lessons);
             }
         }
         None => {}
@@ -79,41 +80,9 @@ pub(crate) fn open_lesson_from_url(controller: &Rc<Controller>) {
 }
 
 /// Follows the browser's Back and Forward between steps. A step that the learner has reached is
-/// shown without touching the session. If the URL names no lesson, that waits behind the library.
-pub(crate) fn sync_lesson_with_url(controller: &Rc<Controller>) {
-    // The `hashchange` event follows and opens that session, unless the URL is rewritten first.
-    if web_sys::window().and_then(|window| crate::app::share::linked_fragment(&window)).is_some() {
-        return;
-    }
-    let search = web_sys::window().and_then(|window| window.location().search().ok());
-    let Params { lesson: link, story, puzzle, logs, .. } =
-        params::parse(&search.unwrap_or_default());
-    if !logs.is_empty() {
-        crate::app::controller::puzzle::store_logs(controller, logs);
-    }
-    if let Some(scene) = story {
-        return open_story(controller, scene);
-    }
-    if controller.state().activities.story.is_some() {
-        controller.change_state(|it| it.activities.story = None);
-        show_activity(controller, ActivityKind::Playground);
-    }
-    match (puzzle, crate::app::controller::puzzle::shown_puzzle(controller)) {
-        (Some(id), _) => return crate::app::controller::puzzle::open_puzzle(controller, id),
-        (None, Some(_)) if link.is_none() => {
-            show_activity(controller, ActivityKind::Playground);
-            return crate::app::library::open_library(controller, Category::Puzzles, None);
-        }
-        _ => {}
-    }
+/// shown without touching the session.
+pub(super) fn follow_lesson_link(controller: &Rc<Controller>, link: LessonLink) {
     let learning = Rc::clone(&controller.state().activities.learning);
-    let Some(link) = link else {
-        if learning.shown_lesson().is_some() {
-            show_activity(controller, ActivityKind::Playground);
-            open_category(controller, learning.category(), None);
-        }
-        return;
-    };
     let step = link.step.as_deref().filter(|id| !id.is_empty());
     let running = learning.lesson.as_ref().filter(|lesson| lesson.id == link.lesson);
     let step = running.and_then(|lesson| step.map_or(Some(0), |id| step_index(lesson, id)));
@@ -166,9 +135,6 @@ pub(crate) fn on_lesson_shown(controller: &Rc<Controller>, was_suspended: bool) 
 /// Starts a lesson that the learner has picked. A path becomes the one that decides the next lesson.
 pub(crate) fn choose_lesson(controller: &Rc<Controller>, id: String, path: Option<String>) {
     path.into_iter().for_each(|path| send(controller, LessonEvent::ChoosePath(path)));
-    if !params::is_scenario(&id) {
-        controller.dispatch(PageEvent::OfferSimple);
-    }
     begin_lesson(controller, id);
 }
 
@@ -216,13 +182,13 @@ fn open_lesson_at(controller: &Rc<Controller>, id: String, step: Option<String>)
     });
 }
 
-/// Shows the error in the library, where the user can choose again.
+/// Shows the error in the list, where the user can choose again.
 pub(crate) fn report_lesson_load_failure(controller: &Rc<Controller>, text: String) {
     let category = library_category(controller.state().activities.learning.loading_id.as_deref());
     notify_activities(controller);
     update_learning(controller, |learning| learning.load_error = Some(text));
     controller.dispatch(Event::Show(Pane::Cluster));
-    open_library(controller, category, None);
+    open_section(controller, Section::listing(category));
 }
 
 /// Fetches the lesson index. Called once the cluster runs, so that it does not delay start-up.
@@ -455,21 +421,10 @@ pub(super) fn open_next_lesson(controller: &Rc<Controller>) {
     }
 }
 
-/// Ends the lesson and shows the library.
+/// Ends the lesson, and shows the section that lists it.
 pub(crate) fn exit_to_library(controller: &Rc<Controller>) {
-    let audience = controller.state().page.library.audience;
-    let category = library_category(
-        controller.state().activities.learning.lesson.as_ref().map(|it| it.id.as_str()),
-    );
-    leave_lesson(controller);
-    open_category(controller, category, audience);
-}
-
-fn open_category(controller: &Rc<Controller>, category: Category, audience: Option<&'static str>) {
-    match (category, audience) {
-        (Category::Lessons, None) => open_lessons(controller),
-        _ => open_library(controller, category, audience),
-    }
+    let section = controller.state().activities.learning.section();
+    leave_for(controller, section, leave_lesson);
 }
 
 /// Ends the lesson's session, and shows the playground.
@@ -533,23 +488,9 @@ pub(crate) fn restore_key_filter(controller: &Rc<Controller>) {
     controller.dispatch(Event::KeyPrefix(prefix));
 }
 
-/// Updates the URL to the current session and step.
-pub(crate) fn update_url(controller: &Rc<Controller>) {
-    let _ = web_sys::window().and_then(|window| window.history().ok()).map(|history| {
-        let link = crate::app::share::link_to_start(controller);
-        history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some(&link))
-    });
-}
-
 pub(crate) fn update_learning(
     controller: &Rc<Controller>,
     change: impl FnOnce(&mut LearningState),
 ) {
     controller.change_state(|state| change(Rc::make_mut(&mut state.activities.learning)));
-}
-
-/// Pushes a history entry, so that the current URL survives the next `update_url`.
-pub(crate) fn push_history_entry() {
-    let history = web_sys::window().and_then(|window| window.history().ok());
-    let _ = history.map(|history| history.push_state(&wasm_bindgen::JsValue::NULL, ""));
 }

@@ -5,6 +5,7 @@
 //! frame is requested from the worker.
 
 mod activities;
+pub(crate) mod address;
 pub(crate) mod drill;
 pub(crate) mod effects;
 pub(crate) mod exam;

@@ -4,9 +4,9 @@
 //! appears as the console's first block, so the user can see how it was set up.
 
 use super::Controller;
+use super::address::update_url;
 use super::input_queue::discard_queued_input;
-use super::lesson::{open_highlighted_tab, update_url, with_lesson_index};
-use super::requests::change_settings;
+use super::lesson::{open_highlighted_tab, with_lesson_index};
 use super::switch::{activity_params, current_activity, start_activity};
 use crate::activity::lesson::timed::is_timed;
 use crate::activity::workbench::Event;
@@ -152,11 +152,8 @@ pub(super) fn replace_cluster(controller: &Rc<Controller>, params: Params) {
     offer_way_back(controller, None);
     controller.dispatch(PageEvent::Open(Dialog::None));
     discard_queued_input(controller);
-    match start_activity(
-        controller,
-        Activity::default(),
-        Params { is_bare: false, is_front_page: false, ..params },
-    ) {
+    match start_activity(controller, Activity::default(), Params { is_front_page: false, ..params })
+    {
         Ok(_) => update_url(controller),
         Err(text) => controller.dispatch(PageEvent::Notice(text)),
     }
@@ -185,15 +182,6 @@ pub(crate) fn switch_profile(controller: &Rc<Controller>, profile: &str) -> bool
         reload_with_profile(controller, profile);
     }
     is_confirmed
-}
-
-/// Keeps the running release and stops offering another.
-pub(crate) fn keep_profile(controller: &Rc<Controller>) {
-    let (settings, options) = {
-        let state = controller.state();
-        (state.page.settings, state.session.params.options.clone())
-    };
-    change_settings(controller, settings.with_profile(&options.profile));
 }
 
 pub(crate) fn reload_with_profile(controller: &Controller, profile: &str) {

@@ -1,21 +1,20 @@
 //! Fetches a puzzle, and starts and ends its session.
 
 use super::Controller;
-use super::lesson::{push_history_entry, update_url};
+use super::address::{push_history_entry, update_url};
 use super::scenario::with_catalogue;
 use super::second_module::with_second_module;
 use super::seek::{Recording, open_recording};
 use super::switch::{Hooks, current_activity, end_activity, session_owner, show_activity};
 use crate::activity::ActivityKind;
-use crate::activity::workbench::page::PageEvent;
-use crate::app::library::{close_library, open_library};
+use crate::app::library::{close_library, open_section};
 use crate::app::share::session_until_now;
 use crate::browser::fetch::fetch;
 use crate::browser::language::{current_code, fill};
 use crate::browser::storage::Stores;
 use crate::session::branches::{Branches, SeekTarget};
 use crate::session::params::{Params, WHITEBOARD};
-use draw::library::Category;
+use crate::session::section::Section;
 use frame::board::Puzzle;
 use frame::board::whiteboard::Logs;
 use frame::session::SessionLog;
@@ -80,8 +79,7 @@ pub(crate) fn start_puzzle(controller: &Rc<Controller>) {
             ),
             Err(text) => {
                 handle.show_notice(text);
-                open_library(&handle, Category::Puzzles, None);
-                update_url(&handle);
+                open_section(&handle, Section::Puzzles);
             }
         }
     });
@@ -113,7 +111,7 @@ fn open_log(controller: &Rc<Controller>, puzzle: &Puzzle, log: SessionLog) {
     let target = SeekTarget { branch: 0, moment: log.end(), plays: false };
     let owner = Some(ActivityKind::Puzzle.with_id(&puzzle.id));
     let recording = Recording { params, branches: Branches::from_log(log), target, owner };
-    controller.dispatch(PageEvent::OfferSimple);
+
     open_recording(controller, recording, None);
     update_url(controller);
 }
@@ -166,4 +164,9 @@ pub(crate) fn store_logs(controller: &Rc<Controller>, logs: String) {
 pub(crate) fn open_whiteboard(controller: &Rc<Controller>, logs: Option<&Logs>) {
     logs.into_iter().for_each(|logs| store_logs(controller, format!("{logs:#}")));
     begin_puzzle(controller, WHITEBOARD.into());
+}
+
+/// Whether a puzzle's id is that of the whiteboard or of a classic demonstration.
+pub(crate) fn is_teachers(id: &str) -> bool {
+    id == crate::session::params::WHITEBOARD || id.starts_with("logs-classic-")
 }

@@ -161,6 +161,10 @@ impl SessionOwner for Controller {
                 send(&self, ActivityEvent::Help);
             }
             Request::Label(label) => self.change_state(|it| it.session.pressed_label = Some(label)),
+            Request::KeyHistory(prefix) => {
+                self.change_state(|it| it.session.subjects.history_prefix = prefix.into());
+                self.dispatch(Event::Tab(Some(crate::views::Tab::History)));
+            }
             Request::KeyPicture(picture) => self.dispatch(PageEvent::KeyPicture(picture)),
             Request::Redraw => self.redraw_after_switch(),
         }
@@ -247,7 +251,7 @@ pub(crate) fn focus_console(controller: &Rc<Controller>) {
     let is_hidden = {
         let state = controller.state();
         // On a small screen, a guide, a detail tab or Kubernetes' data takes the terminal's space.
-        let is_covered = state.page.library.open
+        let is_covered = state.page.library.is_open()
             || state.page.tab.is_some()
             || state.view().shows_kubernetes_data()
             || (state.has_small_screen() && state.screen().has_guide);
@@ -298,15 +302,6 @@ pub(crate) fn close_first_editor(controller: &Rc<Controller>) {
     let hosts = controller.state().console_names();
     for open in edits.iter().filter(|open| Some(&open.host) == hosts.first()) {
         controller.finish_edit(&open.host, open.edit, None);
-    }
-}
-
-/// Saves the view for later visits, once the user has entered or left the simple one.
-pub(crate) fn remember_view(controller: &Rc<Controller>) {
-    let page = controller.state().page.clone();
-    let is_simple = (page.is_simple || page.has_left_simple).then_some(page.is_simple);
-    if is_simple.is_some() && is_simple != page.settings.is_simple {
-        change_settings(controller, Settings { is_simple, ..page.settings });
     }
 }
 

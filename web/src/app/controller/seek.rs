@@ -7,6 +7,7 @@ use super::lesson::{adopt_lesson_session, fetch_lesson, with_lesson_index};
 use super::switch::{notify_activities, replace_session};
 use super::timeline::refresh_overview;
 use crate::activity::workbench::Event;
+use crate::activity::workbench::library::Library;
 use crate::activity::workbench::page::PageEvent;
 use crate::activity::{Activity, ActivityKind};
 use crate::app::state::State;
@@ -215,7 +216,7 @@ fn replay_recording(
     let step = params.lesson.clone().and_then(|it| it.step);
     let drill = params.drill.clone();
     let options = branches.log().options.clone();
-    let params = Params { options, is_bare: false, is_front_page: false, ..params };
+    let params = Params { options, is_front_page: false, ..params };
     let mut state = State::new(params);
     state.session.branches = Rc::new(branches);
     let owner = match (&lesson, &drill) {
@@ -223,10 +224,8 @@ fn replay_recording(
         (None, Some(id)) => ActivityKind::Drill.with_id(id),
         (None, None) => owner.unwrap_or_default(),
     };
-    // The practice page outlasts the session that a reload restores behind it.
-    let practice = Rc::clone(&controller.state().activities.drill);
-    let keeps_practice =
-        worker.is_some() && practice.shows_practice_page() && owner == Default::default();
+    // A section outlasts the session that a reload restores behind it.
+    let library = worker.is_some().then(|| Library::clone(&controller.state().page.library));
     let started = replace_session(controller, owner, state, worker);
     let (call, deferred) = controller.register_call();
     match started {
@@ -238,9 +237,8 @@ fn replay_recording(
                 adopt_drill_session(controller, id, target);
                 target = SeekTarget { moment: Moment::default(), plays: false, ..target };
             }
-            if !keeps_practice {
-                notify_activities(controller);
-            }
+            notify_activities(controller);
+            library.into_iter().for_each(|it| controller.dispatch(PageEvent::Library(it)));
             let seek = begin_seek(controller, call, target);
             let Params { options, workers, .. } = (*controller.state().session.params).clone();
             controller.connection.send(&ToLab::Resume { options, workers, seek });

@@ -1,7 +1,8 @@
 //! Moves the story's session to the moment that the reader is at, and ends the story.
 
 use super::Controller;
-use super::lesson::{push_history_entry, update_url, with_lesson_index};
+use super::address::{push_history_entry, update_url};
+use super::lesson::with_lesson_index;
 use super::second_module::with_second_module;
 use super::seek::{Recording, open_recording, seek_now};
 use super::sessions::Presence;
@@ -9,7 +10,6 @@ use super::switch::{Hooks, show_activity};
 use crate::activity::ActivityKind;
 use crate::activity::story::update::{kubernetes_setup, scene_count};
 use crate::activity::story::{Phase, Story};
-use crate::activity::workbench::page::PageEvent;
 use crate::app::library::{continue_learning, with_library};
 use crate::browser::fetch::when_settled;
 use crate::browser::language::fill;
@@ -124,7 +124,7 @@ fn play(controller: &Rc<Controller>, scene: &Scene) {
 
 fn leave(controller: &Rc<Controller>) {
     push_history_entry();
-    controller.dispatch(PageEvent::OfferSimple);
+
     controller.change_state(|it| it.activities.story = None);
 }
 
@@ -191,7 +191,7 @@ pub(crate) fn begin_story(controller: &Rc<Controller>) {
 
 /// The same for any of [`draw::story::STORIES`].
 pub(crate) fn begin_story_number(controller: &Rc<Controller>, story: usize) {
-    crate::app::controller::lesson::push_history_entry();
+    crate::app::controller::address::push_history_entry();
     open_story(controller, Place { story, scene: 0 });
 }
 

@@ -4,8 +4,8 @@
 //! state, and its promises still settle.
 
 use super::Controller;
+use super::address::update_url;
 use super::input_queue::{discard_queued_input, poll_setup, start_setup_watchdog};
-use super::lesson::update_url;
 use super::sessions::{Outgoing, Presence, Sessions};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::page::PageEvent;
@@ -158,9 +158,8 @@ pub(crate) fn activity_params(controller: &Controller) -> Params {
         drill: None,
         story: None,
         puzzle: None,
-        is_simple: state.page.is_simple,
-        is_practice: state.activities.drill.shows_practice_page()
-            || state.activities.drill.is_in_set(),
+        section: None,
+        is_in_set: state.activities.drill.is_in_set(),
         ..(*state.session.params).clone()
     };
     (kind.hooks().add_to_link)(&state, &id, &mut params);
@@ -173,7 +172,7 @@ fn start_playground(controller: &Rc<Controller>) {
     let params = Params {
         options,
         scene,
-        is_bare: false,
+
         is_front_page: false,
         ..(*controller.state().session.params).clone()
     };

@@ -37,7 +37,11 @@ fn open_editor(controller: &Rc<Controller>, key: Option<&str>) {
     controller.dispatch(PageEvent::EditDemonstration(true));
     controller.dispatch(Event::Maximise(None));
     controller.dispatch(Event::Show(Pane::Lesson));
-    crate::app::controller::lesson::update_url(controller);
+    crate::app::controller::address::update_url(controller);
+}
+
+pub(crate) fn make_demonstration(controller: &Rc<Controller>) {
+    open_editor(controller, None);
 }
 
 fn close_editor(controller: &Rc<Controller>) {
@@ -59,7 +63,7 @@ pub(crate) fn restore_editor(controller: &Rc<Controller>) {
     }
 }
 
-/// The heading, the description and the button, for the Teach page and the Share dialog.
+/// The heading, the description and the button, for the Share dialog.
 pub(crate) fn render_offer(controller: &ControllerHandle) -> Html {
     html! {
         <>
@@ -70,7 +74,7 @@ pub(crate) fn render_offer(controller: &ControllerHandle) -> Html {
             <button
                 data-testid="demonstration-make"
                 aria-label={say("Make a demonstration")}
-                onclick={click_callback(controller, |it| open_editor(it, None))}
+                onclick={click_callback(controller, make_demonstration)}
             >
                 { say("Make") }
             </button>
@@ -83,14 +87,34 @@ pub(crate) fn render_drafts(controller: &ControllerHandle) -> Html {
     let all = drafts::load_all(&Stores::of_browser());
     let link = crate::app::share::links::draft_link();
     let is_empty = all.is_empty() && link.is_none();
-    let button = |(key, draft): (String, _)| {
-        let onclick = click_callback(controller, move |it| open_editor(it, Some(&key)));
-        html! { <button data-testid="demonstration-open" {onclick}>{ drafts::title(&draft) }</button> }
+    let row = |(key, draft): (String, _)| {
+        let title = drafts::title(&draft);
+        let present = {
+            let controller = controller.clone();
+            let draft = session_format::demonstration::Draft::clone(&draft);
+            move |_| {
+                TeacherTools::get().iter().for_each(|it| (it.present_draft)(&controller, &draft))
+            }
+        };
+        html! {
+            <li key={key.clone()}>
+                <b>{ title }</b>
+                <button hidden={draft.problem().is_some()} data-testid="draft-present" onclick={present}>
+                    { say("Present") }
+                </button>
+                <button
+                    data-testid="demonstration-open"
+                    onclick={click_callback(controller, move |it| open_editor(it, Some(&key)))}
+                >
+                    { say("Edit") }
+                </button>
+            </li>
+        }
     };
     html! {
-        <div class="verbs demonstration-list" hidden={is_empty}>
-            <b>{ say("Your demonstrations") }</b>
-            <>{ for all.into_iter().map(button) }</>
+        <div class="demonstration-list" hidden={is_empty}>
+            <h3>{ say("Your demonstrations") }</h3>
+            <ul>{ for all.into_iter().map(row) }</ul>
             <a hidden={link.is_none()} href={link.clone()} data-testid="demonstration-edit">
                 { say("Edit this demonstration") }
             </a>

@@ -244,6 +244,20 @@ fn describe_problem(problem: Problem) -> String {
     }
 }
 
+/// Opens its slides in a new tab.
+pub(crate) fn present_draft(controller: &ControllerHandle, draft: &Draft) {
+    let fragment = draft.to_files(&drafts::words()).ok().and_then(|it| lesson_link::encode(&it));
+    let Some((window, fragment)) = web_sys::window().zip(fragment) else {
+        return controller.show_notice(describe_length());
+    };
+    let url = lesson_url(controller, &format!("lesson={}&present", draft.id()), &fragment);
+    _ = window.open_with_url_and_target_and_features(&url, "_blank", "noopener");
+}
+
+fn describe_length() -> String {
+    fill("This is too long for a link. Save it as a lesson, and hand out that file.", &[])
+}
+
 /// `lesson` has the lesson's id and its fragment, if it fits into one.
 fn render_actions(
     controller: &ControllerHandle,
@@ -251,24 +265,16 @@ fn render_actions(
     lesson: &Result<(String, Option<String>), Problem>,
 ) -> Html {
     let (id, fragment) = lesson.clone().unwrap_or_default();
-    let url = |query: &str| {
-        fragment
-            .as_ref()
-            .map(|it| lesson_url(controller, &format!("lesson={id}&view=simple{query}"), it))
-    };
     let problem = match lesson {
         Err(problem) => describe_problem(*problem),
-        Ok((_, None)) => {
-            fill("This is too long for a link. Save it as a lesson, and hand out that file.", &[])
-        }
+        Ok((_, None)) => describe_length(),
         Ok(_) => String::new(),
     };
 
-    let presentation = url("&present");
-    let present = move |_| {
-        let window = web_sys::window().zip(presentation.as_ref());
-        _ = window
-            .map(|(it, url)| it.open_with_url_and_target_and_features(url, "_blank", "noopener"));
+    let present = {
+        let controller = controller.clone();
+        let draft = draft.clone();
+        move |_| present_draft(&controller, &draft)
     };
     let save = {
         let draft = draft.clone();
@@ -277,7 +283,7 @@ fn render_actions(
             _ = draft.to_files(&drafts::words()).map(|it| download(&name, &archive::write(&it)))
         }
     };
-    let link = url("");
+    let link = fragment.map(|it| lesson_url(controller, &format!("lesson={id}"), &it));
     html! {
         <div class="demonstration-actions share">
             <div>

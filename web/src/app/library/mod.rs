@@ -1,7 +1,7 @@
-//! The library page, with the learner's home.
+//! The pages that list and search the activities: Lessons, Practice and Teach.
 //!
-//! The library only covers the panes. The session behind it keeps running until the user starts
-//! something else.
+//! They only cover the panes. The session behind them keeps running until the user starts something
+//! else.
 
 pub(crate) mod ahead;
 pub(crate) mod course;
@@ -11,6 +11,8 @@ pub(crate) mod view;
 pub(crate) mod welcome;
 
 use super::controller::Controller;
+use super::controller::address::follow_section;
+use super::controller::drill::forget_finished_set;
 use super::controller::lesson::{
     choose_lesson, fetch_lesson_index, restore_key_filter, with_lesson_index,
 };
@@ -20,6 +22,7 @@ use crate::activity::workbench::library::Library;
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::fetch::fetch;
 use crate::browser::language::{current_code, current_language, fill};
+use crate::session::section::Section;
 use draw::library::{Category, Contents, SearchDocument};
 use js_sys::Uint8Array;
 use next::Course;
@@ -35,29 +38,16 @@ impl Library {
     }
 }
 
-pub(crate) fn open_library(
-    controller: &Rc<Controller>,
-    category: Category,
-    audience: Option<&'static str>,
-) {
+pub(crate) fn open_section(controller: &Rc<Controller>, section: Section) {
     if controller.refuse_if_attached() {
         return;
     }
-    update_library(controller, |library| {
-        (library.open, library.category, library.audience) = (true, category, audience);
-        library.shows_home = false;
-        library.query.clear();
-    });
+    forget_finished_set(controller);
+    controller.change_state(|it| it.activities.story = None);
+    controller.dispatch(PageEvent::Section(section));
     controller.dispatch(Event::KeyPrefix(None));
-    controller.dispatch(PageEvent::Present(false));
+    follow_section(controller);
     fetch_lesson_index(controller);
-}
-
-/// Opens all lessons. In the simple view, the learner's home comes first.
-pub(crate) fn open_lessons(controller: &Rc<Controller>) {
-    open_library(controller, Category::Lessons, None);
-    let is_simple = controller.state().page.is_simple;
-    update_library(controller, |library| library.shows_home = is_simple);
 }
 
 /// Opens the learner's next lesson, or all lessons if none is left.
@@ -67,7 +57,7 @@ pub(crate) fn continue_learning(controller: &Rc<Controller>) {
         let learning = &state.activities.learning;
         let course = state.page.library.course(learning);
         let Some((course, card)) = course.and_then(|it| Some((it, it.next()?))) else {
-            return open_lessons(controller);
+            return open_section(controller, Section::Lessons);
         };
         let path = course.path().filter(|path| path.lessons.contains(&card.id));
         choose_lesson(controller, card.id.clone(), path.map(|path| path.id.clone()));
@@ -75,17 +65,8 @@ pub(crate) fn continue_learning(controller: &Rc<Controller>) {
 }
 
 pub(crate) fn close_library(controller: &Rc<Controller>) {
-    update_library(controller, |library| library.open = false);
+    update_library(controller, |library| *library = library.to_closed());
     restore_key_filter(controller);
-}
-
-/// Opens the list of all lessons, or closes it if it is shown.
-pub(crate) fn toggle_lesson_list(controller: &Rc<Controller>) {
-    if controller.state().page.library.shows_lessons_for(None) {
-        close_library(controller);
-    } else {
-        open_lessons(controller);
-    }
 }
 
 /// Downloads the index and the contents, unless they are there, and calls `then` even if that fails.

@@ -22,7 +22,7 @@ impl State {
             )
         };
         let is_available = self.session.is_manual() || shown_puzzle(controller).is_some();
-        let is_covered = self.page.library.open || self.activities.story.is_some();
+        let is_covered = self.page.library.is_open() || self.activities.story.is_some();
         !is_covered
             && (self.activities.loading_puzzle.is_some()
                 || (is_available && self.session.board.is_chosen.unwrap_or_else(|| !was_typed())))

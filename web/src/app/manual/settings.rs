@@ -3,10 +3,10 @@
 use crate::activity::puzzle::whiteboard::play::{render_back_button, render_plan};
 use crate::app::controller::handle::{ControllerHandle, render_button};
 use crate::app::controller::manual::{send_command, set_manual_mode};
-use crate::app::library::open_library;
+use crate::app::library::open_section;
 use crate::browser::language::say;
+use crate::session::section::Section;
 use crate::views::board::render_properties;
-use draw::library::Category;
 use frame::board::whiteboard::Logs;
 use frame::board::{Board, BoardMember, Command, Puzzle, Rule};
 use yew::prelude::*;
@@ -79,7 +79,7 @@ pub(super) fn render_settings(
                 { leave }
                 {
                     render_button(controller, say("Puzzles"), "", "puzzle-list", |it| {
-                        open_library(it, Category::Puzzles, None)
+                        open_section(it, Section::Puzzles)
                     })
                 }
             </div>

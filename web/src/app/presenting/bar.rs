@@ -35,7 +35,7 @@ pub(crate) fn render_present_bar(controller: &ControllerHandle, state: &State) -
         if is_summary { say("Summary") } else { format_step_position(lesson, at).into() }
     });
     let has_board = state.shows_board(controller);
-    let has_panes = !has_board && !state.covers_panes() && state.activities.story.is_none();
+    let has_panes = !has_board && !state.page.library.is_open() && state.activities.story.is_none();
     let resume = |controller: &Rc<Controller>| notify(controller, LessonEvent::ReturnToScript);
     let has_left_script = state.has_left_script() && learning.assigned_item().is_none();
     html! {

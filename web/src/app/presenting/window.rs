@@ -302,7 +302,7 @@ fn render_step(controller: &ControllerHandle, lesson: &Lesson, at: usize) -> Htm
                         { crate::activity::lesson::timed::shown_solution(step).join("\n") }
                     </pre>
                 </section>
-                <section data-testid="presenter-upcoming">
+                <section class="upcoming" data-testid="presenter-upcoming">
                     <h2>{ say("Next step") }</h2>
                     { upcoming }
                 </section>

@@ -63,7 +63,7 @@ pub(super) fn render_sections(controller: &ControllerHandle, moment_link: &str) 
     let lesson = has_lesson.then(|| {
         field(
             say("From the start"),
-            &without_step(&crate::app::share::link_to_start(controller)),
+            &without_step(&crate::app::controller::address::page_url(controller)),
             "share-frame-lesson",
         )
     });

@@ -13,7 +13,7 @@ pub(crate) mod save;
 pub(crate) mod view;
 
 use super::controller::Controller;
-use super::controller::lesson::update_url;
+use super::controller::address::update_url;
 use super::controller::second_module::load_second_module;
 use super::state::State;
 use crate::activity::workbench::Event;
@@ -230,11 +230,6 @@ pub(crate) fn link_to_moment(controller: &Controller) -> String {
         Session { view: controller.state().linked_view(), ..session_until_now(controller) };
     let url = format!("{}#{}", controller.session_url(), encode(&session));
     links::with_lessons(controller, url)
-}
-
-/// The URL that starts the same cluster, scene or lesson step.
-pub(crate) fn link_to_start(controller: &Controller) -> String {
-    links::with_lessons(controller, controller.session_url())
 }
 
 /// Opens the Share dialog.

@@ -8,8 +8,9 @@ use crate::activity::workbench::layout::{Layout, Pane};
 use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::app::controller::Controller;
+use crate::app::controller::address::update_url;
 use crate::app::controller::drill::start_drill_from_url;
-use crate::app::controller::lesson::{open_lesson_from_url, update_url};
+use crate::app::controller::lesson::open_lesson_from_url;
 use crate::app::controller::seek::{Recording, open_recording};
 use crate::browser::fetch::{fetch, when_settled};
 use crate::browser::language::fill;
@@ -249,6 +250,8 @@ fn restore_setting(controller: &Rc<Controller>, name: &str, value: &str) {
             None
         }
         "terminal" => Some(TerminalEvent::SwitchConsole(value.into()).into()),
+        // Showing a pane would close the section that the address names.
+        "pane" if controller.state().page.library.is_open() => None,
         "pane" => Pane::ALL.into_iter().find(|it| it.as_str() == value).map(Event::Show),
         "tab" => Some(Event::Tab(Tab::simulated().find(|it| it.testid() == value))),
         "layout" => {

@@ -171,7 +171,7 @@ fn Sections(props: &Props) -> Html {
                 </p>
                 <LinkField
                     label={say("Link to the start")}
-                    link={crate::app::share::link_to_start(controller)}
+                    link={crate::app::controller::address::page_url(controller)}
                     has_warning=false
                     testid="share-plain"
                     is_primary=false

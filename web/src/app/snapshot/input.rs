@@ -1,5 +1,4 @@
-//! The snapshot explorer's file input. Unlike the explorer, it is in the document from the first
-//! screen on.
+//! The file that the snapshot explorer is given.
 
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::handle::ControllerHandle;
@@ -34,18 +33,4 @@ pub(crate) fn file_change_handler(controller: &ControllerHandle) -> Callback<Eve
             open_explorer(&controller, Some(file));
         }
     })
-}
-
-/// The input for programs. People use the one in the explorer.
-pub(crate) fn render_snapshot_input(controller: &ControllerHandle) -> Html {
-    html! {
-        <input
-            type="file"
-            class="unseen"
-            tabindex="-1"
-            aria-hidden="true"
-            data-testid="open-snapshot"
-            onchange={file_change_handler(controller)}
-        />
-    }
 }

@@ -4,6 +4,7 @@
 use super::{Activities, State};
 use crate::activity::screen::{Screen, Stage};
 use crate::activity::workbench::layout::{Layout, Pane};
+use crate::browser::site::Embed;
 use crate::views::{Height, Share, Tab, View};
 
 impl State {
@@ -28,22 +29,21 @@ impl State {
                 height: Height::Tall,
                 ..Screen::default()
             },
+            () if self.session.params.options.kubernetes => {
+                Screen { height: Height::Chart, ..Screen::default() }
+            }
             () => Screen::default(),
         }
     }
 
-    /// The user's choice, or else the layout that suits the activity and the session.
+    /// The user's choice, or else the layout that suits the activity and the session. It does not depend
+    /// on the view, so that the terminal keeps its place.
     pub(crate) fn layout(&self, screen: &Screen) -> Layout {
         match self.chosen_layout {
             // A comparison arranges the panes itself, and starts from this layout's rules.
             _ if self.session.timeline.comparison.is_some() => Layout::Diagram,
             Some(layout) => layout,
-            None if self.session.has_machines()
-                || self.page.tab.is_some_and(|tab| tab.height() == Height::Tallest)
-                || self.view().shows_kubernetes_data() =>
-            {
-                Layout::Terminal
-            }
+            None if self.session.has_machines() => Layout::Terminal,
             None => screen.layout,
         }
     }
@@ -70,18 +70,21 @@ impl State {
         }
     }
 
-    /// The open detail tab's share of the stage.
+    /// Whether the stage is only a headline and a view, beside the pane that a small screen is about.
+    pub(crate) fn has_compact_stage(&self) -> bool {
+        (self.has_small_screen() && self.page.pane != Pane::Cluster) || Embed::is_single_pane()
+    }
+
+    /// The share of the stage that the detail tab has, if one is shown.
     pub(crate) fn detail_share(&self) -> Option<Share> {
-        let tab = self.page.tab?;
-        // Programs click the diagram beside any tab of the full view, so there it stays if possible.
+        let tab = self.page.tab.filter(|_| !self.has_compact_stage())?;
         let is_cramped = self.page.is_presenting
             || self.has_small_screen()
-            || (self.page.is_simple && (tab == Tab::Members || self.session.has_machines()));
+            || tab == Tab::Members
+            || self.session.has_machines();
         Some(match tab.share() {
             _ if self.stage() == Stage::View => Share::All,
-            _ if tab == Tab::Keys && self.page.is_simple && self.activities.drill.open => {
-                Share::All
-            }
+            _ if tab == Tab::Keys && self.activities.drill.open => Share::All,
             _ if tab == Tab::Members && !self.shows_membership() => Share::Half,
             Share::Most if is_cramped => Share::All,
             share => share,
@@ -93,41 +96,32 @@ impl State {
         match self.page.tab {
             Some(Tab::Members | Tab::Inside) => self.detail_share() == Some(Share::All),
             Some(_) => false,
-            None => self.view() == View::Registry && self.session.reports.alarms.is_empty(),
+            None => {
+                self.view() == View::Registry
+                    && self.session.reports.alarms.is_empty()
+                    && !self.has_compact_stage()
+            }
         }
     }
 
     /// Whether the Raft diagram is in sight.
     pub(crate) fn shows_diagram(&self) -> bool {
-        let is_strip = self.has_small_screen() && self.page.pane == Pane::Console;
         self.view() == View::Members
             && !self.shows_registry_offer()
-            && !matches!(self.stage(), Stage::Controls | Stage::Nothing)
+            && self.stage() != Stage::Nothing
             && self.maximised != Some(Pane::Console)
             && self.session.timeline.comparison.is_none()
-            && (is_strip || self.detail_share() != Some(Share::All))
+            && self.detail_share() != Some(Share::All)
     }
 
-    /// The detail tabs that stand out. With the views and the menu of the others, there are at most
-    /// six, and five in a lesson.
-    pub(crate) fn main_tabs(&self, screen: &Screen) -> Vec<Tab> {
-        if self.session.params.is_attached {
-            return vec![Tab::Requests, Tab::History, Tab::Keys];
+    /// The detail tabs that are not in the menu, unless the screen is calm.
+    pub(crate) fn main_tabs(&self) -> &'static [Tab] {
+        match () {
+            () if self.session.params.is_attached => &[Tab::Requests, Tab::History, Tab::Keys],
+            () if self.session.params.options.kubernetes => &[Tab::Members],
+            () if self.has_small_screen() => &[Tab::Log, Tab::Keys, Tab::Members],
+            () => &[Tab::Log, Tab::Keys, Tab::Inside, Tab::Members],
         }
-        let room = if self.session.params.options.kubernetes { 1 } else { 3 };
-        let Some(introduced) = &screen.tabs else {
-            let count = if room == 1 { 1 } else { 4 };
-            return [Tab::Members, Tab::Log, Tab::Keys, Tab::Inside][..count].into();
-        };
-        // The newest step's tabs come first if there is no room for all.
-        let mut used = Vec::new();
-        for tab in introduced {
-            if !used.contains(tab) {
-                used.push(*tab);
-            }
-        }
-        used.truncate(room);
-        Tab::simulated().filter(|tab| used.contains(tab)).collect()
     }
 
     /// Whether the playground has a `/registry` tab although it has no Kubernetes.
@@ -135,6 +129,8 @@ impl State {
         self.available_views().is_empty()
             && !self.activities.learning.open
             && !self.activities.drill.open
+            // The embedding page has chosen the cluster, and its script relies on it.
+            && Embed::get().is_none()
     }
 
     pub(crate) fn shows_registry_offer(&self) -> bool {
@@ -170,7 +166,7 @@ mod tests {
         assert_eq!(layout(&State::new(crate::session::params::parse(""))), Layout::Diagram);
         for (spots, height) in [
             ([Console, Leader], Height::Tall),
-            ([Messages, Log], Height::Chart),
+            ([Messages, Log], Height::Strip),
             ([Console, Log], Height::Strip),
         ] {
             let state = state_in_lesson(&spots);
@@ -179,6 +175,23 @@ mod tests {
         let mut params = crate::session::params::parse("");
         params.options.machines.push(MachineOptions::default());
         assert_eq!(layout(&State::new(params)), Layout::Terminal);
+    }
+
+    #[test]
+    fn no_view_moves_the_terminal() {
+        let mut kubernetes = crate::session::params::parse("");
+        kubernetes.options.kubernetes = true;
+        kubernetes.options.machines.push(MachineOptions::default());
+        let plain = crate::session::params::parse("");
+        for mut state in [State::new(plain), State::new(kubernetes), state_in_lesson(&[Console])] {
+            let place = |state: &State| (layout(state), state.screen().height);
+            let before = place(&state);
+            let views = View::ALL.map(|it| Event::from(PageEvent::View(it)));
+            for event in views.into_iter().chain(Tab::simulated().map(|it| Event::Tab(Some(it)))) {
+                state.reduce(event.clone());
+                assert_eq!(place(&state), before, "{event:?}");
+            }
+        }
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! The page's whole state: the workbench and every activity, and what follows from both. Pure.
 
+pub(crate) mod chrome;
 mod dividers;
 pub(crate) mod explanation;
 pub(crate) mod layout;
@@ -19,7 +20,7 @@ use crate::activity::workbench::{Event, Workbench};
 use crate::session::params::Params;
 use crate::session::replay::ReplayEvent;
 use frame::session::Event::Arrived;
-use frame::{FromLab, LessonCard, RECOMMENDED_PROFILE};
+use frame::{FromLab, LessonCard};
 use std::rc::Rc;
 
 /// Cloning is cheap, because the parts are shared.
@@ -132,26 +133,16 @@ impl State {
         }
     }
 
-    /// Whether to offer the newest release: none was chosen here or in the URL, and no lesson or
-    /// drill is open.
-    pub(crate) fn should_offer_release(&self) -> bool {
-        let is_busy = self.activities.drill.open || self.activities.learning.open;
-        let is_newest = self.session.params.options.profile == RECOMMENDED_PROFILE;
-        let is_open = self.session.params.is_bare && self.page.settings.profile.is_none();
-        is_open && !is_busy && !is_newest && !self.page.is_simple
-    }
-
-    /// Whether the page greets the visitor. The simple view does so only on arrival.
+    /// Whether the page greets a new visitor, or leads a learner to the next lesson.
     pub(crate) fn shows_welcome(&self) -> bool {
         let Activities { learning, drill, .. } = &self.activities;
         let is_busy = learning.open
             || drill.open
             || self.session.is_manual()
+            || learning.learner.classroom.active.is_some()
             || self.shows_demonstration_editor()
             || self.session.params.scene.is_some();
-        let is_wanted = self.session.params.is_front_page
-            || !self.page.is_simple
-            || !learning.learner.progress.is_empty();
+        let is_wanted = self.session.params.is_front_page || !learning.learner.progress.is_empty();
         is_wanted
             && !is_busy
             && !self.session.params.is_attached
@@ -165,7 +156,7 @@ impl State {
             self.has_open_dialog() || self.activities.drill.open || self.activities.learning.open;
         self.session.ready
             || has_opened
-            || self.page.library.open
+            || self.page.library.is_open()
             || self.session.params.assignment.is_some()
             || self.page.tab.is_some()
             || self.session.params.options.kubernetes
@@ -180,11 +171,6 @@ impl State {
             && drill.phase == Phase::Passed
             && !is_reading
             && !self.terminal.console.is_continuing()
-    }
-
-    /// Whether the library or the practice page covers the panes.
-    pub(crate) fn covers_panes(&self) -> bool {
-        self.page.library.open || self.activities.drill.shows_practice_page()
     }
 }
 
@@ -308,16 +294,6 @@ mod tests {
             assert!(!state.needs_second_module());
             state.reduce(event.clone());
             assert_eq!(state.needs_second_module(), wanted, "{event:?}");
-        }
-    }
-
-    #[test]
-    fn the_newest_release_is_offered_when_an_older_one_runs() {
-        for (profile, offered) in [("3.4", true), (RECOMMENDED_PROFILE, false)] {
-            let mut params = crate::session::params::parse("");
-            params.options.profile = profile.into();
-            // Offered from the start, so that the layout does not shift once the cluster runs.
-            assert_eq!(State::new(params).should_offer_release(), offered, "{profile}");
         }
     }
 

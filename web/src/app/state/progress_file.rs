@@ -8,7 +8,6 @@ use super::rules::Rules;
 use crate::activity::drill::results::{RESULTS_KEY, Results};
 use crate::activity::learner::progress::{Progress, lines_after_header};
 use crate::activity::learner::{exam_store, save_progress};
-use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::language::fill;
 use crate::browser::storage::Stores;
 use std::collections::BTreeMap;
@@ -73,12 +72,12 @@ fn parse(text: &str) -> Option<ProgressFile> {
 pub(super) fn import(update: &mut Rules<'_>, text: &str) {
     if text.len() > FILE_BYTES_MAX {
         let error = fill("A progress file can have at most {0} MB.", &[&(FILE_BYTES_MAX >> 20)]);
-        update.lesson().learning_mut().load_error = Some(error);
+        update.lesson().learning_mut().import_result = Some(Err(error));
         return;
     }
     let Some(file) = parse(text) else {
-        update.lesson().learning_mut().load_error =
-            Some(fill("This is not an etcd-lab progress file.", &[]));
+        update.lesson().learning_mut().import_result =
+            Some(Err(fill("This is not an etcd-lab progress file.", &[])));
         return;
     };
 
@@ -93,11 +92,12 @@ pub(super) fn import(update: &mut Rules<'_>, text: &str) {
         }
     }
 
-    update.state.reduce(TerminalEvent::Announce(fill("Progress loaded.", &[])));
-    update.lesson().learning_mut().load_error = file.damaged_lines.iter().min().map(|first| {
+    let damage = file.damaged_lines.iter().min().map(|first| {
         fill(
             "The progress was loaded without its damaged lines: {0} in all, beginning at line {1}.",
             &[&file.damaged_lines.len(), first],
         )
     });
+    let result = damage.map_or_else(|| Ok(fill("Progress loaded.", &[])), Err);
+    update.lesson().learning_mut().import_result = Some(result);
 }

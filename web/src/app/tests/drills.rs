@@ -107,7 +107,7 @@ fn a_lookup_shows_neither_a_view_nor_tips() {
     page.open_drill("x", 1);
     assert_eq!(page.state.stage(), Stage::Whole);
     page.open_drill("ask", 1);
-    assert_eq!(page.state.stage(), Stage::Controls);
+    assert_eq!(page.state.stage(), Stage::Nothing);
 
     let call = 99;
     page.state.reduce(TerminalEvent::LineSent { call, host: HOST.into(), line: "ls".into() });

@@ -3,6 +3,7 @@
 use crate::activity::workbench::Event;
 use crate::app::controller::Controller;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::puzzle::{is_teachers, shown_puzzle};
 use crate::app::controller::seek::cancel_seek;
 use crate::app::state::State;
 use crate::browser::language::{fill, say};
@@ -12,8 +13,10 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 pub(crate) fn render_seek_progress(controller: &ControllerHandle, state: &State) -> Html {
-    let Some(PendingSeek { target, progress: Some((from_us, now_us)), .. }) = state.session.seeking
-    else {
+    // The whiteboard does not wait for its session.
+    let is_drawing = shown_puzzle(controller).is_some_and(|id| is_teachers(&id));
+    let seeking = state.session.seeking.as_ref().filter(|_| !is_drawing);
+    let Some(&PendingSeek { target, progress: Some((from_us, now_us)), .. }) = seeking else {
         return html! { <div class="seek-progress" hidden=true /> };
     };
     let end_us = target.moment.time_us;

@@ -1,6 +1,5 @@
 //! The time controls: pause, play, step, speed and the timeline.
 
-use crate::activity::screen::quiet_unless;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::timeline::{go_to_present, seek_destination, step_back};
 use crate::app::keyboard;
@@ -9,7 +8,8 @@ use crate::app::state::State;
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{fill, say};
 use crate::widgets::icons::{Icon, render_icon};
-use crate::widgets::menu::render_menu_with_class;
+use crate::widgets::menu::render_menu;
+use crate::widgets::render_if;
 use draw::texts;
 use frame::{Action, Frame, Speed, StepTarget};
 use yew::prelude::*;
@@ -18,9 +18,9 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub(crate) controller: ControllerHandle,
     pub(crate) is_paused: bool,
-    pub(crate) is_needed: bool,
-    pub(crate) needs_steps: bool,
-    pub(crate) speed: Speed,
+    /// The chosen speed, if its menu is shown.
+    pub(crate) speed: Option<Speed>,
+    pub(crate) has_steps: bool,
     pub(crate) branch_controls: Html,
 }
 
@@ -34,8 +34,7 @@ const STEPS: [(StepTarget, [(&str, char); 2]); 4] = texts([
 
 #[component]
 pub(crate) fn TimeControls(props: &Props) -> Html {
-    let Props { controller, is_paused, is_needed, needs_steps, speed: chosen, branch_controls } =
-        props;
+    let Props { controller, is_paused, speed, has_steps, branch_controls } = props;
     let toggle = {
         let controller = controller.clone();
         Callback::from(move |_: MouseEvent| keyboard::toggle_pause(&controller))
@@ -46,10 +45,16 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
         </div>
     };
     let step_title = say("Go to the previous or next event, and pause");
-    let speeds = SPEEDS
-        .into_iter()
-        .map(|(name, value)| render_speed_option(controller, *chosen, name, value))
-        .collect();
+    let speeds = speed.map(|chosen| {
+        let options =
+            SPEEDS.map(|(name, value)| render_speed_option(controller, chosen, name, value));
+        render_menu(
+            "speed",
+            speed_label(chosen).into(),
+            say("Speed"),
+            options.into_iter().collect(),
+        )
+    });
     let (sign, label, title) = if *is_paused {
         (Icon::Play, say("Play"), say("Play (Space)"))
     } else {
@@ -57,7 +62,7 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
     };
     html! {
         <div
-            class={classes!("transport", "bar", quiet_unless(*is_needed))}
+            class="transport"
             role="group"
             aria-label={say("Time")}
             data-held={is_paused.to_string()}
@@ -66,19 +71,15 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
                 { render_icon(sign) }
                 <span>{ label }</span>
             </button>
-            { render_menu_with_class(Some("quiet"), "speed", speed_label(*chosen).into(), say("Speed"), speeds) }
-            { render_menu_with_class(quiet_unless(*needs_steps), "step", say("Step"), step_title, steps) }
+            { render_if(speeds.is_some(), || speeds.clone().unwrap_or_default()) }
+            { render_if(*has_steps, || render_menu("step", say("Step"), step_title, steps)) }
             { branch_controls.clone() }
         </div>
     }
 }
 
 /// The timeline and the clock. In the past, the clock is also the button that returns to the present.
-pub(crate) fn render_timeline_row(
-    controller: &ControllerHandle,
-    state: &State,
-    is_needed: bool,
-) -> Html {
+pub(crate) fn render_timeline_row(controller: &ControllerHandle, state: &State) -> Html {
     let (branch, moment) = seek_destination(controller);
     let end = state.session.branches.all[branch].log.end();
     let is_past = moment < end;
@@ -94,7 +95,7 @@ pub(crate) fn render_timeline_row(
         element_by_testid("timeline-slider").iter().for_each(|slider| drop(slider.focus()));
     });
     html! {
-        <div class={classes!("timeline", "bar", quiet_unless(is_needed))} data-past={is_past.to_string()}>
+        <div class="timeline" data-past={is_past.to_string()}>
             <div class="timeline-track" data-testid="time-tape">
                 { render_lazy(controller, state, LazyComponent::Timeline) }
             </div>

@@ -1,18 +1,14 @@
 //! Action buttons for the selected member or, without a selection, for the whole cluster.
 
-use crate::activity::screen::{Controls, quiet_unless};
+use crate::activity::screen::Controls;
 use crate::activity::workbench::Event;
-use crate::activity::workbench::page::PageEvent;
-use crate::app::controller::Controller;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::replay::repeat_replay;
-use crate::app::controller::second_module::with_second_module;
 use crate::browser::language::{fill, say};
 use crate::session::why_button::render_why_button;
-use crate::views::Tab;
 use crate::views::diagram::choices::{is_startable, isolate_action, process_action_texts};
 use crate::widgets::icons::{Icon, render_icon};
-use crate::widgets::menu::render_menu;
+use crate::widgets::render_if;
 use draw::texts;
 use frame::{Action, Frame, MemberView, ProcessAction, Status};
 use std::rc::Rc;
@@ -26,11 +22,8 @@ pub(crate) struct Props {
     pub(crate) selected: Option<String>,
     /// A replay is available.
     pub(crate) has_replay: bool,
-    /// The diagram shows heartbeats.
-    pub(crate) heartbeats: bool,
-    /// The diagram shows keep-alives.
-    pub(crate) keepalives: bool,
-    pub(crate) is_simple: bool,
+    /// The cluster has several members, so the buttons for its leader make sense.
+    pub(crate) has_elections: bool,
     /// Real clients may have faults that the frame does not show.
     pub(crate) is_attached: bool,
     /// A lesson is open, so only the button for its next command is primary.
@@ -39,21 +32,31 @@ pub(crate) struct Props {
 }
 
 impl Props {
-    /// The classes of an action's button. It is primary if it is the lesson's next one, and otherwise
-    /// `usual`. It is quiet unless the text names it, or its member is selected.
-    fn classes(&self, action: Option<&Action>, usual: &'static str, is_named: bool) -> Classes {
-        match action {
-            Some(_) if action == self.controls.action.as_ref() => classes!("primary"),
-            _ => {
-                let usual = (!self.is_guided || usual != "primary").then_some(usual);
-                classes!(usual, quiet_unless(is_named || self.selected.is_some()))
-            }
+    fn is_next(&self, action: Option<&Action>) -> bool {
+        action.is_some() && action == self.controls.action.as_ref()
+    }
+
+    /// A calm screen has an action's button if that is the lesson's next one, if the text names it, or
+    /// if its member is selected.
+    fn has_button(&self, action: Option<&Action>, is_named: bool) -> bool {
+        let is_wanted = is_named || self.selected.is_some() || self.is_next(action);
+        !self.controls.is_calm || (is_wanted && action.is_some())
+    }
+
+    /// A button is primary if it is the lesson's next one, and otherwise `usual`.
+    fn class(&self, action: Option<&Action>, usual: &'static str) -> Option<&'static str> {
+        match usual {
+            _ if self.is_next(action) => Some("primary"),
+            "primary" if self.is_guided => None,
+            _ => Some(usual),
         }
     }
 }
 
 #[component]
 pub(crate) fn ActionBar(props: &Props) -> Html {
+    let has_replay =
+        props.has_replay && (!props.controls.is_calm || props.controls.names("Replay"));
     let chosen = props.selected.as_ref();
     let member = props.frame.members.iter().find(|m| Some(&m.name) == chosen);
     html! {
@@ -79,18 +82,17 @@ pub(crate) fn ActionBar(props: &Props) -> Html {
             }
             <div class="verbs always">
                 { render_heal_button(props) }
-                <button
-                    key="again"
-                    class="replay-again quiet"
-                    disabled={!props.has_replay}
-                    title={say("Replay the last command or election step by step")}
-                    data-testid="again"
-                    onclick={click_callback(&props.controller, repeat_replay)}
-                >
-                    { render_icon(Icon::Replay) }
-                    <span>{ say("Replay") }</span>
-                </button>
-                <div key="more" class="more-actions quiet">{ render_more_menu(props, member) }</div>
+                { render_if(has_replay, || html! {
+                    <button
+                        class="replay-again"
+                        title={say("Replay the last command or election step by step")}
+                        data-testid="again"
+                        onclick={click_callback(&props.controller, repeat_replay)}
+                    >
+                        { render_icon(Icon::Replay) }
+                        <span>{ say("Replay") }</span>
+                    </button>
+                }) }
             </div>
         </div>
     }
@@ -136,7 +138,10 @@ fn render_action_button(
     action: Option<Action>,
 ) -> Html {
     let disabled = action.is_none();
-    let class = props.classes(action.as_ref(), class, props.controls.names(text));
+    if !props.has_elections || !props.has_button(action.as_ref(), props.controls.names(text)) {
+        return html! { <span {key} hidden=true /> };
+    }
+    let class = props.class(action.as_ref(), class);
     // The button has the label that the lesson's text uses.
     let label = match &action {
         Some(Action::Member { member, .. })
@@ -237,10 +242,14 @@ fn render_member_button(
         _ => "",
     };
     let action = Action::Member { kind, member: member.name.clone() };
+    let key = format!("{}-{}", kind.as_str(), member.name);
+    if !props.has_button(Some(&action), props.controls.names_text(&label)) {
+        return html! { <span {key} hidden=true /> };
+    }
     html! {
         <button
-            key={format!("{}-{}", kind.as_str(), member.name)}
-            class={props.classes(Some(&action), class, props.controls.names_text(&label))}
+            {key}
+            class={props.class(Some(&action), class)}
             title={say(title)}
             data-testid={testid.map(|id| format!("{id}-{}", kind.as_str()))}
             onclick={props.controller.action_callback(action.clone())}
@@ -252,6 +261,10 @@ fn render_member_button(
 
 fn render_heal_button(props: &Props) -> Html {
     let any_cut = props.frame.links.iter().any(|l| l.cut);
+    let can_heal = any_cut || props.is_attached;
+    if !can_heal || !props.has_button(Some(&Action::Heal), props.controls.names("Heal")) {
+        return html! { <span hidden=true /> };
+    }
     let title = if props.is_attached {
         say("Heal all network partitions and client faults (h)")
     } else {
@@ -259,93 +272,12 @@ fn render_heal_button(props: &Props) -> Html {
     };
     html! {
         <button
-            key="heal"
-            class={props.classes(Some(&Action::Heal), "", props.controls.names("Heal"))}
-            disabled={!any_cut && !props.is_attached}
+            class={props.class(Some(&Action::Heal), "")}
             {title}
             data-testid="heal-all"
             onclick={props.controller.action_callback(Action::Heal)}
         >
             { say("Heal") }
         </button>
-    }
-}
-
-fn enter_manual_mode(controller: &Rc<Controller>) {
-    if !controller.refuse_if_attached() {
-        with_second_module(controller, |controller, code| (code.set_manual_mode)(controller, true));
-    }
-}
-
-/// The menu with the selected member's details and the kinds of message that the diagram shows.
-fn render_more_menu(props: &Props, member: Option<&MemberView>) -> Html {
-    let controller = &props.controller;
-    let switch = |(text, title): ButtonText, testid: &'static str, on: bool, event: Event| {
-        let onclick = controller.event_callback::<MouseEvent>(event);
-        html! {
-            <button
-                aria-pressed={on.to_string()}
-                title={say(title)}
-                data-testid={testid}
-                {onclick}
-            >
-                { say(text) }
-            </button>
-        }
-    };
-    let [heartbeats, keepalives] = texts([
-        ("Show heartbeats", "Draw the leader's heartbeats"),
-        ("Show keep-alives", "Draw the keep-alives on idle peer connections"),
-    ]);
-    let items = html! {
-        <>
-            <button
-                hidden={member.is_none()}
-                onclick={controller.event_callback(Event::Tab(Some(Tab::Members)))}
-            >
-                { say("Member details and links") }
-            </button>
-            { switch(heartbeats, "show-heartbeats", props.heartbeats, PageEvent::Heartbeats(!props.heartbeats).into()) }
-            { switch(keepalives, "show-keepalives", props.keepalives, PageEvent::Keepalives(!props.keepalives).into()) }
-            <button
-                hidden={!props.frame.members.iter().all(|it| it.machine.is_empty())}
-                title={say("Choose every message, timer and crash yourself")}
-                data-testid="manual-on"
-                onclick={click_callback(controller, enter_manual_mode)}
-            >
-                { say("Manual mode") }
-            </button>
-            { for (!props.is_simple).then(|| crate::app::view::nav::render_view_switch(controller, false)) }
-        </>
-    };
-    render_menu("more", say("More"), say("More options"), items)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_member_with_a_unit_can_be_started_on_a_machine() {
-        let services = vec![("etcd.service".into(), "inactive (dead)".into())];
-        let host = frame::HostView { name: "with".into(), services, ..Default::default() };
-        let frame = Frame { hosts: vec![host], ..Frame::default() };
-        for (machine, expected) in [("", true), ("with", true), ("static-pod", false)] {
-            let member = MemberView { machine: machine.into(), ..MemberView::default() };
-            assert_eq!(is_startable(&member, &frame), expected, "{machine}");
-        }
-    }
-
-    #[test]
-    fn a_partition_leaves_the_leader_in_the_minority() {
-        let command = |count: u32, leader: &str| {
-            let action = partition_action(&draw::placeholder_frame(count), leader);
-            action.map(|action| action.as_command()).unwrap_or_default()
-        };
-        assert_eq!(command(1, "m1"), "");
-        assert_eq!(command(2, "m2"), "lab cut 'm2|m1'");
-        assert_eq!(command(3, "m1"), "lab cut 'm1|m2,m3'");
-        assert_eq!(command(5, "m3"), "lab cut 'm3,m1|m2,m4,m5'");
-        assert_eq!(command(7, "m1"), "lab cut 'm1,m2,m3|m4,m5,m6,m7'");
     }
 }

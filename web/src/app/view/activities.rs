@@ -6,14 +6,16 @@ use crate::activity::drill::view::DrillPanel;
 use crate::activity::lesson::view::end::FinishedChapter;
 use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
 use crate::activity::lesson::{Phase, incident};
+use crate::activity::screen::Stage;
 use crate::activity::story::view::render_story;
+use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::Dialog;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::lesson::choose_lesson;
 use crate::app::controller::story::skip_story;
 use crate::app::controller::switch::current_activity;
 use crate::app::library::review::review;
-use crate::app::library::view::LibraryPage;
+
 use crate::app::library::view::home::render_review_button;
 use crate::app::state::{Activities, State};
 use crate::browser::today;
@@ -36,10 +38,7 @@ pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -
     let props = LessonProps {
         page: controller.activity(),
         learning: Rc::clone(&state.activities.learning),
-        library: library.open.then(|| html! {
-            <LibraryPage key="library" controller={controller.clone()} {library} {learning} {drill} />
-        }),
-        is_covered: drill.open,
+        is_covered: drill.open || library.is_open(),
         owner: current_activity(controller).id,
         following: state.following_lesson().cloned(),
         finished_chapter: finished_chapter(state),
@@ -77,10 +76,12 @@ pub(crate) fn render_drill_panel(controller: &ControllerHandle, state: &State) -
         <DrillPanel
             page={controller.activity()}
             drill={state.activities.drill.clone()}
-            is_simple={state.page.is_simple}
+
             release={state.session.params.options.profile.clone()}
             setup={state.setup_progress()}
-            in_library={state.page.library.open}
+            is_covered={state.page.library.is_open()}
+            is_compact={state.has_small_screen() && state.page.pane != Pane::Lesson}
+            has_stage={state.stage() != Stage::Nothing}
         />
     }
 }

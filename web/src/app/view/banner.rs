@@ -54,7 +54,11 @@ pub(crate) fn Banner(props: &Props) -> Html {
         html! {
             <p key="fatal" class="notice fatal" data-testid="fatal">
                 <span>{ fill(ENDED, &[text]) }</span>
-                <a href={crate::app::share::link_to_start(&props.controller)}>{ say("Restart the session") }</a>
+                <a
+                    href={crate::app::controller::address::page_url(&props.controller)}
+                >
+                    { say("Restart the session") }
+                </a>
             </p>
         }
     });

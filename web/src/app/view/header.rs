@@ -1,114 +1,147 @@
-//! The page header: the navigation, the reference dialogs, and the cluster's release and menu.
+//! The page header: the four places, the search field, Share and the menu.
 
-use super::nav::{Section, render_nav, render_other_links};
-use super::release_offer::render_release_offer;
-use super::tabs::render_reveal_button;
+use super::cheat_sheet::open_cheat_sheet;
+use super::language_select::render_language_select;
+use super::nav::render_nav;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::new_cluster::switch_profile;
+use crate::app::controller::story::begin_story_number;
+use crate::app::library::update_library;
 use crate::app::share::open_share;
 use crate::app::share::resume::{render_resume_chip, render_way_back};
 use crate::browser::language::{fill, say};
 use crate::browser::stored::Summary;
+use crate::session::section::Place;
 use crate::widgets::icons::render_logo;
-use crate::widgets::menu::render_menu;
+use crate::widgets::menu::{render_item, render_menu};
+use crate::widgets::render_if;
 use crate::widgets::text::{PRODUCT_NAME, group_digits};
-use draw::plural;
+use draw::{plural, texts};
 use frame::Frame;
-use std::rc::Rc;
-use web_sys::HtmlSelectElement;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
+
+/// The test id and the title of each of [`draw::story::STORIES`].
+const STORIES: [(&str, &str); 3] = [
+    ("story-button", texts("How etcd works")),
+    ("story-membership-button", texts("Growing and repairing a cluster")),
+    ("story-registry-button", texts("What Kubernetes keeps in etcd")),
+];
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) controller: ControllerHandle,
-    pub(crate) frame: Rc<Frame>,
-    pub(crate) section: Section,
-    /// The title of the session's scene, if it has one.
-    pub(crate) scene: Option<AttrValue>,
-    pub(crate) is_simple: bool,
-    pub(crate) reveals_controls: bool,
-    pub(crate) offers_release: bool,
+    pub(crate) is_hidden: bool,
+    pub(crate) place: Place,
+    pub(crate) query: String,
+    pub(crate) release: String,
+    /// The cluster runs in `etcd-lab up`, so the page cannot start another.
+    pub(crate) is_attached: bool,
+    /// The stage has no button for a new cluster.
+    pub(crate) offers_new_cluster: bool,
     pub(crate) resumable: Option<Summary>,
     pub(crate) has_way_back: bool,
 }
 
 #[component]
 pub(crate) fn Header(props: &Props) -> Html {
-    let Props { controller, frame, .. } = props;
+    let controller = &props.controller;
     let release = use_node_ref();
-    use_effect_with(frame.profile.clone(), {
+    use_effect_with(props.release.clone(), {
         let release = release.clone();
         // Once a `select` has been drawn, Firefox ignores its options' `selected` attribute.
         move |profile| {
             release.cast::<HtmlSelectElement>().iter().for_each(|it| it.set_value(profile))
         }
     });
-    // Like the diagram, it counts the members that were added and have not started.
-    let unstarted: usize =
-        draw::clusters(frame).iter().map(|it| it.unstarted_peers().count()).sum();
-    let count = (frame.members.len() + unstarted) as u64;
-    let members = || match count {
-        0 => say("Cluster"),
-        _ => fill(plural(count, "{0} member", "{0} members"), &[&count]).into(),
-    };
-    let others = render_other_links(controller, props.section, props.is_simple);
+    let is_simulated = !props.is_attached;
     html! {
-        <header class="bar">
+        <header hidden={props.is_hidden}>
             <h1 translate="no">{ render_logo() }{ PRODUCT_NAME }</h1>
-            <div class="header-links">
-                { render_nav(controller, props.section) }
-                if props.is_simple {
-                    <div key="menu" class="header-more quiet">
-                        { render_menu("header-more", say("More"), say("More options"), others) }
-                    </div>
-                } else {
-                    <div key="row" class="header-others quiet">{ others }</div>
-                }
-            </div>
+            { render_if(is_simulated, || render_nav(controller, props.place)) }
             if props.has_way_back {
                 { render_way_back(controller) }
             } else {
                 { render_resume_chip(controller, props.resumable.as_ref()) }
             }
-            <div class="header-cluster">
-                if props.offers_release { { render_release_offer(controller, &frame.profile) } }
-                <span class="group quiet">
-                    { render_release_select(props, &release) }
+            <div class="header-tools">
+                { render_if(is_simulated, || render_search_field(props)) }
+                { render_if(is_simulated, || html! {
                     <button
-                        class="opens"
-                        title={say("This cluster's seed and checks; start a new cluster or a scene")}
-                        data-testid="door-button"
-                        onclick={controller.event_callback(PageEvent::Open(Dialog::Start))}
+                        title={say("Copy a link to this moment, or save the session")}
+                        data-testid="share-button"
+                        onclick={click_callback(controller, open_share)}
                     >
-                        <span>{ props.scene.clone().unwrap_or_else(members) }</span>
+                        { say("Share") }
                     </button>
-                </span>
-                <button
-                    title={say("Copy a link to this moment, or save the session")}
-                    data-testid="share-button"
-                    onclick={click_callback(controller, open_share)}
-                >
-                    { say("Share") }
-                </button>
-                <button
-                    class="square"
-                    title={say("Help and shortcuts (?)")}
-                    aria-label={say("Help")}
-                    data-testid="help-button"
-                    onclick={controller.event_callback(PageEvent::Open(Dialog::Help))}
-                >
-                    { "?" }
-                </button>
-                { render_reveal_button(controller, props.reveals_controls, "controls-reveal") }
+                }) }
+                { render_menu("header-more", say("Menu"), say("More options"), render_items(props, &release)) }
             </div>
         </header>
     }
 }
 
+fn render_search_field(props: &Props) -> Html {
+    let controller = props.controller.clone();
+    let oninput = Callback::from(move |event: InputEvent| {
+        let query = event.target_unchecked_into::<HtmlInputElement>().value();
+        update_library(&controller, |library| library.query = query);
+    });
+    html! {
+        <input
+            type="search"
+            autocapitalize="off"
+            spellcheck="false"
+            aria-label={say("Search topics, commands or error messages")}
+            placeholder={say("Topic, command or error")}
+            value={props.controller.state().page.library.query.clone()}
+            data-testid="library-search"
+            {oninput}
+        />
+    }
+}
+
+fn render_items(props: &Props, release: &NodeRef) -> Html {
+    let controller = &props.controller;
+    let open = |testid, text, dialog| {
+        render_item(testid, text, controller.event_callback(PageEvent::Open(dialog)))
+    };
+    let story = |(number, (testid, title)): (usize, (&'static str, &'static str))| {
+        render_item(
+            testid,
+            say(title),
+            click_callback(controller, move |it| begin_story_number(it, number)),
+        )
+    };
+    html! {
+        <>
+            { render_if(!props.is_attached, || html! {
+                <div class="menu-group">
+                    { render_if(props.offers_new_cluster, || open("door-button", say("New cluster"), Dialog::Start)) }
+                    <label>{ say("etcd release") }{ render_release_select(props, release) }</label>
+                    { open("snapshot-button", say("Explore a snapshot"), Dialog::Snapshot) }
+                </div>
+            }) }
+            { render_if(!props.is_attached, || html! {
+                <div class="menu-group">
+                    <p>{ say("Stories") }</p>
+                    <>{ for STORIES.into_iter().enumerate().map(story) }</>
+                </div>
+            }) }
+            <div class="menu-group">
+                { render_item("cheats-button", say("Cheat sheet"), click_callback(controller, open_cheat_sheet)) }
+                { open("honest-button", say("What is real"), Dialog::WhatIsReal) }
+                { open("help-button", say("Help"), Dialog::Help) }
+                <label>{ say("Language") }{ render_language_select(controller, "language") }</label>
+            </div>
+        </>
+    }
+}
+
 /// The etcd release selector. Changing it starts a new session with the same seed.
 fn render_release_select(props: &Props, node: &NodeRef) -> Html {
-    let present = &props.frame.profile;
+    let present = &props.release;
     let onchange = {
         let controller = props.controller.clone();
         let present = present.clone();
@@ -123,14 +156,13 @@ fn render_release_select(props: &Props, node: &NodeRef) -> Html {
     let option = |profile: &&'static str| {
         html! {
             <option key={*profile} translate="no" value={*profile} selected={profile == present}>
-                { format!("etcd {profile}") }
+                { *profile }
             </option>
         }
     };
     html! {
         <select
             ref={node}
-            aria-label={say("etcd release")}
             title={say("Changing the release starts a new cluster")}
             data-testid="profile"
             {onchange}

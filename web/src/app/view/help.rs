@@ -5,6 +5,7 @@ use crate::app::controller::handle::ControllerHandle;
 use crate::app::keyboard::{DIAGRAM_KEYS, LINE_KEYS, SHORTCUTS, TIMELINE_KEYS};
 use crate::browser::language::{current_language, say};
 use crate::widgets::modal::Modal;
+use crate::widgets::render_if;
 use crate::widgets::shapes::render_shapes;
 use draw::{LegendEntry, texts};
 use yew::prelude::*;
@@ -57,7 +58,9 @@ pub(crate) fn Help(props: &Props) -> Html {
                     { say("Third-party licences") }
                 </a>
             </p>
-            <Offline open={props.open} />
+            { render_if(!props.controller.state().session.params.is_attached, || {
+                html! { <Offline open={props.open} /> }
+            }) }
             <div class="columns">
                 <section>
                     <h3>{ say("Commands to try") }</h3>

@@ -3,8 +3,8 @@
 use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::settings;
 use crate::app::controller::Controller;
+use crate::app::controller::address::update_url;
 use crate::app::controller::handle::ControllerHandle;
-use crate::app::controller::lesson::update_url;
 use crate::app::controller::second_module::with_second_module;
 use crate::browser::fetch::fetch;
 use crate::browser::language;
@@ -33,7 +33,7 @@ pub(crate) fn render_language_select(controller: &ControllerHandle, testid: &'st
     };
     html! {
         <select
-            class="borderless language"
+            class="language"
             aria-label={say("Language")}
             data-testid={testid}
             {onchange}

@@ -11,8 +11,9 @@ pub(crate) mod language_select;
 pub(crate) mod main_pane;
 pub(crate) mod nav;
 pub(crate) mod offline;
+pub(crate) mod pane_nav;
 pub(crate) mod registry_offer;
-pub(crate) mod release_offer;
+
 pub(crate) mod scene_intro;
 pub(crate) mod setup_notice;
 pub(crate) mod splitter;
@@ -22,6 +23,7 @@ pub(crate) mod terminal;
 pub(crate) mod title;
 pub(crate) mod what_is_real;
 
+use super::controller::address::follow_section;
 use super::controller::handle::{ControllerHandle, click_callback};
 use super::controller::reports::use_reports;
 use super::controller::requests::focus_console;
@@ -30,22 +32,24 @@ use super::lazy::{LazyComponent, render_lazy, use_second_module};
 use super::library::welcome::Welcome;
 use super::share::save::{has_way_back, resume_offer};
 use super::state::State;
-use crate::activity::lesson::Phase;
 use crate::activity::screen::{Screen, Stage};
 use crate::activity::workbench::layout::{Layout, Pane};
+use crate::activity::workbench::page::Dialog;
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::say;
-use crate::terminal::view::ConsolePane;
-use crate::views::{Height, Tab, View};
+use crate::browser::site::Embed;
+use crate::widgets::extras::Selection;
+use crate::widgets::render_if;
+
 use crate::widgets::size::{Viewport, set_slide_scale, slide_scale, window_size};
 use banner::Banner;
 use gloo::events::EventListener;
 use header::{Header, render_violations};
 use main_pane::render_main_pane;
-use nav::Section;
+
 use splitter::{Splitter, SplitterId};
 use std::rc::Rc;
-use terminal::{console_props, has_words};
+use terminal::{has_words, render_terminal};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -75,7 +79,7 @@ fn layout_needs(state: &State, screen: &Screen) -> Needs {
         Stage::Nothing if !state.session.is_explaining() => StageContent::Nothing,
         _ if state.session.is_explaining() => StageContent::Explanation,
         _ if state.session.timeline.comparison.is_some() => StageContent::Comparison,
-        Stage::Controls => StageContent::Controls,
+
         _ if state.page.tab.is_some()
             || state.shows_registry_offer()
             || state.view().shows_kubernetes_data() =>
@@ -84,22 +88,13 @@ fn layout_needs(state: &State, screen: &Screen) -> Needs {
         }
         _ => StageContent::Diagram,
     };
-    let view_height = match state.view() {
-        View::Registry => Height::Tallest,
-        view if view.shows_kubernetes_data() => Height::Tall,
-        _ => Height::Strip,
-    };
-    // A drill shows only a part of the Members tab.
-    let tab = state.page.tab.filter(|_| screen.stage != Stage::View);
-    let view_height = view_height.max(tab.map(Tab::height).unwrap_or_default());
-    let tallest = view_height.max(screen.height);
     let lanes = state.lane_count();
     Needs {
         window: state.page.window,
         layout: state.layout(screen),
         sizes: state.page.settings.panes,
         stage,
-        height: tallest,
+        height: screen.height,
         lanes: if lanes > 1 || state.session.is_in_the_past() { lanes } else { 0 },
         maximised: state.maximised,
         pane: state.page.pane,
@@ -109,9 +104,8 @@ fn layout_needs(state: &State, screen: &Screen) -> Needs {
         has_words: has_words(state, screen),
         has_result: screen.has_result,
         has_walkthrough: state.session.diagram.walkthrough.is_some(),
-        is_front_page: state.page.is_simple
-            && state.session.params.is_front_page
-            && state.shows_welcome(),
+        is_front_page: state.is_front_page(),
+        points_at_diagram: screen.points_at_diagram && state.shows_diagram(),
     }
 }
 
@@ -154,9 +148,10 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let state: State = controller.state().clone();
     use_second_module(controller, state.needs_second_module());
     use_reports(controller, &state);
-    use_effect_with(state.page.is_simple, {
+    // Whatever shows a pane also closes the section.
+    use_effect_with(state.page.library.section, {
         let controller = controller.clone();
-        move |_| crate::app::controller::requests::remember_view(&controller)
+        move |_| follow_section(&controller)
     });
 
     let screen = state.screen();
@@ -173,144 +168,133 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let is_guided = (needs.has_walkthrough || is_slide) && needs.stage == StageContent::Explanation;
     let has_picture = grid.shows(Slot::Steps) || (is_guided && grid.shows(Slot::Stage));
 
-    let console = console_props(controller, &state, &screen.controls);
-    // On a small screen, covering the panes also covers the button that reveals quiet controls.
-    let is_calm = if state.covers_panes() {
-        !state.page.has_left_simple && !state.has_small_screen()
-    } else {
-        screen.controls.is_calm
-    };
-    let scene = state
-        .session
-        .params
-        .scene
-        .as_ref()
-        .and_then(|scene| crate::app::library::view::cards::scene_text(scene));
     let edge = match layout {
         Layout::Diagram => SplitterId::MainPane,
         Layout::Terminal => SplitterId::Strip(needs.height),
     };
+    let is_covered = state.page.library.is_open();
+    let is_detached = state.session.params.is_attached && state.session.fatal.is_some();
+    let has_story = state.activities.story.is_some();
+    let has_panes = !has_story && !state.shows_board(controller);
+    let has_strips = has_panes && state.has_strips();
+    let lazy = |part| render_lazy(controller, &state, part);
+    let lazy_if = |is_shown, part| render_if(is_shown, || lazy(part));
     let learning = &state.activities.learning;
-    let guided = match () {
-        () if learning.active_run().phase == Phase::Passed => "passed",
-        () if learning.awaits_bet() => "bet",
-        () => "task",
-    };
     html! {
         <div
-            class="page"
-            data-layout={layout.as_str()}
+            class={classes!("page", (has_story || state.is_cover()).then_some("plain"))}
             data-slide={slide.map(|it| it.names())}
-            data-tall={(needs.height >= crate::views::Height::Tall).to_string()}
             data-primary={primary_owner(&state, &screen, &needs, &grid)}
-            data-maximised={state.maximised.map(Pane::as_str)}
+            data-guided={learning.is_guiding().then_some("")}
             data-pane={state.page.pane.as_str()}
-            data-drilling={state.activities.drill.open.to_string()}
-            data-stage={state.stage().as_str()}
-            data-hides-answer={state.activities.drill.hides_answer().to_string()}
-            data-comparing={state.session.timeline.comparison.is_some().to_string()}
-            data-explaining={state.session.is_explaining().to_string()}
-            data-walkthrough={needs.has_walkthrough.then_some("")}
-            data-explains={state.offers_explanations().to_string()}
-            data-lanes={state.lane_count().to_string()}
             data-presenting={state.page.is_presenting.to_string()}
-            data-learning={needs.has_guide.to_string()}
-            data-guided={learning.is_guiding().then_some(guided)}
-            data-library={state.covers_panes().to_string()}
-            data-story={state.activities.story.is_some().to_string()}
             data-board={state.shows_board(controller).to_string()}
-            data-view={if state.page.is_simple { "simple" } else { "full" }}
-            data-welcome={needs.is_front_page.to_string()}
-            data-faults={(!screen.controls.hides_faults).to_string()}
-            data-calm={is_calm.then_some("")}
-            data-revealed={state.page.reveals_controls.then_some("")}
-            data-replay={state.session.diagram.replays.stage().filter(|_| state.shows_diagram())}
-            data-spots={state.activities.learning.highlight_tokens()}
         >
-            <button class="unseen skip" onclick={click_callback(controller, focus_console)}>
+            <button
+                class="unseen skip"
+                hidden={!has_panes || Embed::is_single_pane()}
+                onclick={click_callback(controller, focus_console)}
+            >
                 { say("Skip to the terminal") }
             </button>
             <Header
                 controller={controller.clone()}
-                frame={state.session.diagram.stable_frame.clone()}
-                section={Section::new(controller, &state)}
-                scene={scene.map(|text| AttrValue::from(text.title.clone()))}
-                is_simple={state.page.is_simple}
-                reveals_controls={state.page.reveals_controls}
-                offers_release={state.should_offer_release()}
+                is_hidden={has_story || !state.has_header(needs.has_words)}
+                place={nav::shown_place(controller, &state)}
+                query={state.page.library.query.clone()}
+                release={state.session.params.options.profile.clone()}
+                is_attached={state.session.params.is_attached}
+                offers_new_cluster={is_covered || !has_panes || !tabs::has_new_cluster_button(&state, &screen)}
                 has_way_back={has_way_back(controller)}
                 resumable={resume_offer(controller, &state)}
             />
             <Banner
                 controller={controller.clone()}
                 notices={state.page.notices.clone()}
-                fatal={state.session.fatal.clone()}
+                // The attached page has its own notice.
+                fatal={state.session.fatal.clone().filter(|_| !state.session.params.is_attached)}
             />
-            { render_lazy(controller, &state, LazyComponent::Story) }
-            { render_lazy(controller, &state, LazyComponent::Teaching) }
-            { render_lazy(controller, &state, LazyComponent::ManualMode) }
-            <Welcome
-                controller={controller.clone()}
-                is_shown={state.shows_welcome()}
-                is_simple={state.page.is_simple}
-                has_progress={!state.activities.learning.learner.progress.is_empty()}
-                next_lesson={render_lazy(controller, &state, LazyComponent::NextLesson)}
-                review={render_lazy(controller, &state, LazyComponent::WelcomeReview)}
-            />
-            { render_lazy(controller, &state, LazyComponent::Attached) }
-            { render_lazy(controller, &state, LazyComponent::SceneIntro) }
-            { render_violations(&state.session.diagram.shown_frame) }
-            <main ref={main} data-slots={grid.slot_names()} data-picture={has_picture.to_string()}>
+            { lazy(LazyComponent::Story) }
+            { lazy_if(!has_story, LazyComponent::Teaching) }
+            { lazy_if(!has_story && !is_covered, LazyComponent::ManualMode) }
+            { render_if(has_strips && state.shows_welcome(), || html! {
+                <Welcome
+                    controller={controller.clone()}
+                    is_front_page={needs.is_front_page}
+                    is_cover={state.is_cover()}
+                    has_progress={!learning.learner.progress.is_empty()}
+                    next_lesson={lazy(LazyComponent::NextLesson)}
+                    review={lazy(LazyComponent::WelcomeReview)}
+                />
+            }) }
+            { lazy_if(is_detached || has_strips, LazyComponent::Attached) }
+            <div class="strip-slot" hidden={!has_strips}>{ lazy(LazyComponent::SceneIntro) }</div>
+            { render_if(has_panes && !is_covered, || render_violations(&state.session.diagram.shown_frame)) }
+            <main
+                ref={main}
+                hidden={!has_panes}
+                class={classes!(
+                    is_covered.then_some("covered"),
+                    is_detached.then_some("detached-panes"),
+                    (state.page.dialog == Dialog::ExamResult).then_some("has-sheet"),
+                )}
+                data-slots={grid.slot_names()}
+                data-picture={has_picture.to_string()}
+            >
                 <div class="unseen shortcut-target" tabindex="-1">
                     { say("Keyboard, in the diagram") }
                 </div>
-                { render_lazy(controller, &state, LazyComponent::LessonPane) }
-                { render_lazy(controller, &state, LazyComponent::DrillPanel) }
-                { render_lazy(controller, &state, LazyComponent::Demonstration) }
-                { render_main_pane(controller, &state, &screen) }
-                { render_lazy(controller, &state, LazyComponent::Explanation) }
-                <section class="pane console" aria-label={say("Terminal")} data-testid="terminal">
-                    { render_lazy(controller, &state, LazyComponent::StepBar) }
-                    { render_lazy(controller, &state, LazyComponent::SetupNotice) }
-                    <ConsolePane ..console />
-                    { render_lazy(controller, &state, LazyComponent::Words) }
-                    { render_lazy(controller, &state, LazyComponent::Editor) }
-                </section>
-                if is_guide_resizable {
-                    <Splitter
-                        key="lesson"
-                        controller={controller.clone()}
-                        edge={SplitterId::Lesson}
-                        {panes}
-                    />
-                }
-                if grid.is_resizable {
-                    <Splitter key="stage" controller={controller.clone()} {edge} {panes} />
-                }
+                { lazy(LazyComponent::Library) }
+                { lazy(LazyComponent::LessonPane) }
+                { lazy(LazyComponent::DrillPanel) }
+                { lazy(LazyComponent::Demonstration) }
+                <ContextProvider<Selection> context={state.extras(&screen)}>
+                    { render_main_pane(controller, &state, &screen) }
+                    { lazy(LazyComponent::Explanation) }
+                    { render_terminal(controller, &state, &screen) }
+                </ContextProvider<Selection>>
+                { render_if(is_guide_resizable, || html! {
+                    <Splitter controller={controller.clone()} edge={SplitterId::Lesson} {panes} />
+                }) }
+                { render_if(grid.is_resizable && !Embed::is_single_pane(), || html! {
+                    <Splitter controller={controller.clone()} {edge} {panes} />
+                }) }
             </main>
-            { tabs::render_bottom_nav(controller, &state) }
-            { render_lazy(controller, &state, LazyComponent::PresentBar) }
-            { render_lazy(controller, &state, LazyComponent::Title) }
-            { render_lazy(controller, &state, LazyComponent::FetchAhead) }
-            { render_lazy(controller, &state, LazyComponent::Handout) }
+            { render_if(has_panes && has_pane_nav(&state, &needs), || pane_nav::render_bottom_nav(controller, &state)) }
+            { lazy_if(!has_story, LazyComponent::PresentBar) }
+            { lazy(LazyComponent::Title) }
+            { lazy(LazyComponent::FetchAhead) }
+            { lazy(LazyComponent::Handout) }
             <div
                 class="unseen"
                 aria-live="polite"
-                hidden={state.stage() != Stage::Whole}
+                hidden={has_story || state.stage() != Stage::Whole}
                 data-testid="picture-news"
             >
                 { &state.session.diagram.announcement }
             </div>
-            <div class="unseen" aria-live="polite">{ &state.terminal.announcement }</div>
-            { render_lazy(controller, &state, LazyComponent::WhatIsReal) }
-            { render_lazy(controller, &state, LazyComponent::Help) }
-            { render_lazy(controller, &state, LazyComponent::Linearizability) }
-            { render_lazy(controller, &state, LazyComponent::Snapshot) }
-            { crate::app::snapshot::input::render_snapshot_input(controller) }
-            { render_lazy(controller, &state, LazyComponent::StartDialog) }
-            { render_lazy(controller, &state, LazyComponent::Share) }
-            { render_lazy(controller, &state, LazyComponent::SeekProgress) }
-            { render_lazy(controller, &state, LazyComponent::CheatSheet) }
+            <div class="unseen" aria-live="polite" hidden={has_story}>{ &state.terminal.announcement }</div>
+            { lazy(LazyComponent::WhatIsReal) }
+            { lazy(LazyComponent::Help) }
+            { lazy(LazyComponent::Linearizability) }
+            { lazy(LazyComponent::Snapshot) }
+            { lazy(LazyComponent::StartDialog) }
+            { lazy(LazyComponent::Share) }
+            { lazy_if(!has_story, LazyComponent::SeekProgress) }
+            { lazy(LazyComponent::CheatSheet) }
         </div>
     }
+}
+
+fn has_pane_nav(state: &State, needs: &Needs) -> bool {
+    // A low screen shows the stage beside the terminal, so it is only needed to get back to that.
+    let shows_both = Viewport::of(needs.window) == Viewport::Low
+        && needs.pane == Pane::Cluster
+        && needs.stage != StageContent::Comparison;
+    state.has_small_screen()
+        && (needs.has_guide || !(shows_both || needs.is_presenting))
+        && needs.stage != StageContent::Nothing
+        && !state.is_cover()
+        && !state.page.library.is_open()
+        && !Embed::is_single_pane()
 }

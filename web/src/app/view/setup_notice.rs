@@ -22,7 +22,8 @@ pub(crate) fn render_terminal_notice(controller: &ControllerHandle, state: &Stat
     let shown = queued.iter().skip(queued.len().saturating_sub(QUEUED_SHOWN));
     html! {
         <div class="setup-notice" role="status" data-testid="setup">
-            { render_progress_bar(progress) }
+            // A guide has its own bar.
+            { render_progress_bar(progress.filter(|_| !state.screen().has_guide || state.has_small_screen())) }
             <p>
                 {
                     say(if queued.is_empty() {

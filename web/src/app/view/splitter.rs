@@ -130,7 +130,7 @@ pub(crate) fn Splitter(props: &Props) -> Html {
     }));
     html! {
         <div
-            class={classes!(edge.class(), "bar", "quiet")}
+            class={edge.class()}
             role="separator"
             tabindex="0"
             aria-orientation={

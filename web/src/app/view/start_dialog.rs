@@ -64,8 +64,9 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
             .map_or(props.options.seed.to_string(), |field| field.value());
         html! {
             <>
-                { render_status(props) }
-                <h3>{ say("Start a new cluster") }</h3>
+                { render_plain_choices(&props.controller) }
+                <div>{ render_scenes(props) }</div>
+                <h3>{ say("Your own settings") }</h3>
                 <div class="title-row door" onchange={move |_| redraw.force_update()}>
                     { render_select(
                         say("Members"),
@@ -92,11 +93,11 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
                         />
                     </label>
                     <button class="primary" data-testid="new-cluster" onclick={begin}>
-                        { say("New cluster") }
+                        { say("Start") }
                     </button>
                 </div>
-                <h3>{ say("Or start from a scene") }</h3>
-                { render_scenes(props) }
+                <h3>{ say("The present cluster") }</h3>
+                { render_status(props) }
             </>
         }
     } else {
@@ -107,7 +108,7 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
             class="start-dialog"
             on_close={props.controller.close_dialog_callback()}
             open={props.open}
-            title={say("Cluster")}
+            title={say("New cluster")}
         >
             { body }
         </Modal>
@@ -122,6 +123,7 @@ fn render_status(props: &Props) -> Html {
         None => fill("no leader yet", &[]),
     };
     let facts = texts([
+        ("etcd release", frame.profile.clone()),
         ("Seed", frame.seed.to_string()),
         ("First leader after", first_leader),
         ("Safety checks", format_check_summary(&frame)),
@@ -137,15 +139,15 @@ fn render_v2_switch(node: &NodeRef, release: &str, is_on_now: bool) -> Html {
     let chosen = node.cast::<HtmlInputElement>().filter(|it| !it.disabled()).map(|it| it.checked());
     let (fixed, title) = match release {
         "3.3" => (Some(true), say("etcd 3.3 always serves the v2 API")),
-        "3.4" | "3.5" => (None, say("Start the members with --enable-v2")),
+        "3.4" | "3.5" => (None, say("v2 API")),
         _ => (Some(false), say("etcd 3.6 removed the v2 API")),
     };
     let checked = fixed.or(chosen).unwrap_or(is_on_now);
     html! {
-        <label {title}>
+        <label>
             <input ref={node} type="checkbox" data-testid="door-v2" {checked} disabled={fixed.is_some()} />
             { " " }
-            { say("v2 API") }
+            { title }
         </label>
     }
 }
@@ -180,22 +182,48 @@ fn render_scenes(props: &Props) -> Html {
         IndexState::Failed(text) => return html! { <p class="bad" role="alert">{ text }</p> },
         _ => return Html::default(),
     };
-    let line = |scene: &Scene| {
-        let begin = {
-            let scene = scene.clone();
-            click_callback(&props.controller, move |controller| start_scene(controller, &scene))
-        };
+    let choice = |scene: &Scene| {
+        let text = scene_text(scene).cloned().unwrap_or_default();
+        let chosen = scene.clone();
+        let onclick = click_callback(&props.controller, move |it| start_scene(it, &chosen));
         html! {
             <li key={scene.name.clone()}>
-                <button data-testid={format!("scene-{}", scene.name)} onclick={begin}>
-                    {
-                        scene_text(scene).map(|text| {
-                            html! { <span lang={text.language.clone()}>{ &text.title }</span> }
-                        })
-                    }
+                <button lang={text.language} data-testid={format!("scene-{}", scene.name)} {onclick}>
+                    { text.title }
                 </button>
             </li>
         }
     };
-    html! { <ul class="scenes">{ for scenes.iter().map(line) }</ul> }
+    let group = |(at, title): (usize, &'static str)| {
+        let choices = Vec::from_iter(scenes.iter().filter(|it| scene_group(it) == at).map(choice));
+        (!choices.is_empty()).then(|| render_group(say(title), choices.into_iter().collect()))
+    };
+    SCENE_GROUPS.into_iter().enumerate().filter_map(group).collect()
+}
+
+/// The titles of the groups of scenes, indexed by [`scene_group`].
+const SCENE_GROUPS: [&str; 3] = texts(["Raft", "Machines", "Kubernetes"]);
+
+fn scene_group(scene: &Scene) -> usize {
+    match &scene.options {
+        options if options.kubernetes => 2,
+        options => usize::from(!options.machines.is_empty()),
+    }
+}
+
+fn render_group(title: AttrValue, choices: Html) -> Html {
+    html! { <div class="scene-group"><h3>{ title }</h3><ul class="scenes">{ choices }</ul></div> }
+}
+
+/// A plain cluster, and one of the last release that serves both APIs.
+fn render_plain_choices(controller: &ControllerHandle) -> Html {
+    let choice = |testid: &'static str, title: AttrValue, query: &'static str| {
+        let onclick = click_callback(controller, move |it| start_from_query(it, query));
+        html! { <li><button data-testid={testid} {onclick}>{ title }</button></li> }
+    };
+    let choices = [
+        choice("door-plain", say("Three members"), ""),
+        choice("door-v2-and-v3", say("v2 and v3"), "profile=3.5&v2=1"),
+    ];
+    render_group("etcdctl".into(), choices.into_iter().collect())
 }

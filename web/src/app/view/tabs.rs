@@ -1,227 +1,300 @@
-//! The tab bar of the main pane, and the bottom navigation on small screens.
+//! The stage's tabs, and its menu of the other views and of their options.
 
 use crate::activity::drill::update::DrillEvent;
-use crate::activity::lesson::Phase;
-use crate::activity::screen::quiet_unless;
+use crate::activity::screen::Screen;
 use crate::activity::workbench::Event;
-use crate::activity::workbench::layout::{Layout, Pane};
-use crate::activity::workbench::page::PageEvent;
+use crate::activity::workbench::layout::{AddedControls, Layout, Pane};
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::app::controller::Controller;
 use crate::app::controller::effects::notify;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::second_module::with_second_module;
 use crate::app::presenting::set_presenting;
 use crate::app::state::State;
 use crate::browser::language::say;
-use crate::views::{Tab, View};
-use crate::widgets::icons::{Icon, render_icon, render_icon_button, render_maximise_button};
-use crate::widgets::menu::render_menu;
-use crate::widgets::save_picture::render_picture_menu;
+use crate::views::{Share, Tab, View};
+use crate::widgets::icons::{Icon, render_icon};
+use crate::widgets::menu::{render_item, render_menu, render_switch};
+use crate::widgets::render_if;
+use crate::widgets::save_picture::render_formats;
+use std::rc::Rc;
 use yew::prelude::*;
+
+/// A view or a detail tab that can be chosen.
+#[derive(Clone, PartialEq)]
+struct Entry {
+    target: Target,
+    title: AttrValue,
+    testid: &'static str,
+    is_shown: bool,
+    /// It has a tab of its own, and is not in the menu.
+    is_main: bool,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Target {
+    View(View),
+    Tab(Tab),
+    /// `/registry` in a cluster without Kubernetes.
+    RegistryOffer,
+}
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
-    /// The views to choose from, and the current one.
-    pub(crate) views: &'static [View],
-    pub(crate) view: View,
-    /// The detail tab has the whole stage, or a drill hides the view.
-    pub(crate) is_view_covered: bool,
-    /// Whether the `/registry` tab of a cluster without Kubernetes is open, if there is one.
-    pub(crate) registry_offer: Option<bool>,
-    pub(crate) tab: Option<Tab>,
-    /// The detail tabs that stand out. The simple view has the others in a menu.
-    pub(crate) main_tabs: Vec<Tab>,
-    /// The words of the guide. A calm screen shows only the tabs that they name, and the way back.
-    pub(crate) names: Vec<String>,
-    pub(crate) is_simple: bool,
-    pub(crate) layout: Layout,
-    pub(crate) is_maximised: bool,
-    pub(crate) is_presenting: bool,
-    pub(crate) needs_present: bool,
+    controller: ControllerHandle,
+    entries: Vec<Entry>,
+    /// `None` unless the screen is calm.
+    added: Option<AddedControls>,
+    /// `None` on a small screen.
+    layout: Option<Layout>,
+    is_maximised: bool,
+    is_presenting: bool,
+    /// Present is a button, and not in the menu.
+    has_present: bool,
+    has_new_cluster: bool,
+    has_selection: bool,
+    shows_heartbeats: bool,
+    shows_keepalives: bool,
+    offers_manual_mode: bool,
+}
+
+impl Props {
+    pub(crate) fn new(controller: &ControllerHandle, state: &State, screen: &Screen) -> Props {
+        let is_calm = screen.controls.is_calm;
+        let members = &state.session.diagram.stable_frame.members;
+        Props {
+            controller: controller.clone(),
+            entries: list_entries(state, screen),
+            added: is_calm.then_some(state.added_controls),
+            layout: (!state.has_small_screen()).then(|| state.layout(screen)),
+            is_maximised: state.maximised == Some(Pane::Cluster),
+            is_presenting: state.page.is_presenting,
+            has_present: state.page.is_presenting
+                || !(is_calm || state.is_front_page() || state.has_small_screen()),
+            has_new_cluster: has_new_cluster_button(state, screen),
+            has_selection: state.session.diagram.selected.is_some(),
+            shows_heartbeats: !state.page.hides_heartbeats,
+            shows_keepalives: state.page.keepalives,
+            offers_manual_mode: members.iter().all(|it| it.machine.is_empty()),
+        }
+    }
+}
+
+/// The playground's stage has that button if there is room. Otherwise the header's menu has.
+pub(crate) fn has_new_cluster_button(state: &State, screen: &Screen) -> bool {
+    !screen.has_guide
+        && !state.has_small_screen()
+        && !state.page.is_presenting
+        && !state.session.params.is_attached
+        && state.stage_parts(screen).has_tabs
+}
+
+/// A calm screen has tabs only for the views that its text names.
+fn list_entries(state: &State, screen: &Screen) -> Vec<Entry> {
+    let names = || screen.controls.names.iter();
+    let is_calm = screen.controls.is_calm;
+    let views = state.available_views();
+    let has_view = state.page.tab.is_none() && !state.shows_registry_offer();
+    let is_beside = !views.is_empty() && state.detail_share().is_some_and(|it| it != Share::All);
+
+    let view = |view: &View| Entry {
+        target: Target::View(*view),
+        title: view.title(),
+        testid: view.testid(),
+        is_shown: *view == state.view() && (has_view || is_beside),
+        is_main: match is_calm {
+            true => names().any(|name| view.is_named(name)),
+            false => views.len() < View::ALL.len() || View::MAIN.contains(view),
+        },
+    };
+    let mut entries = Vec::from_iter(views.iter().map(view));
+    if views.is_empty() {
+        let diagram = view(&View::Members);
+        entries.push(Entry { title: say("Cluster"), testid: "view-cluster", ..diagram });
+    }
+    if state.offers_registry() {
+        entries.push(Entry {
+            target: Target::RegistryOffer,
+            is_shown: state.shows_registry_offer(),
+            is_main: !state.has_small_screen(),
+            ..view(&View::Registry)
+        });
+    }
+
+    let tabs =
+        Tab::ALL.iter().filter(|it| state.session.params.is_attached || **it != Tab::Requests);
+    entries.extend(tabs.map(|tab| Entry {
+        target: Target::Tab(*tab),
+        title: tab.title(),
+        testid: tab.testid(),
+        is_shown: state.page.tab == Some(*tab),
+        is_main: match is_calm {
+            true => names().any(|name| tab.is_named(name)),
+            false => state.main_tabs().contains(tab),
+        },
+    }));
+    entries
+}
+
+fn show(controller: &Rc<Controller>, target: Target) {
+    match target {
+        // A view also closes the detail tab, so that it has the whole stage.
+        Target::View(view) => {
+            controller.dispatch(PageEvent::View(view));
+            controller.dispatch(Event::Tab(None));
+        }
+        Target::Tab(tab) => controller.dispatch(Event::Tab(Some(tab))),
+        Target::RegistryOffer => controller.dispatch(Event::OfferRegistry),
+    }
+    controller.dispatch(Event::Show(Pane::Cluster));
+    notify(controller, DrillEvent::Look);
 }
 
 #[component]
 pub(crate) fn Tabs(props: &Props) -> Html {
     let controller = &props.controller;
-    let names = || props.names.iter();
-    let is_any_named = names().any(|name| {
-        Tab::simulated().any(|it| it.is_named(name))
-            || props.views.iter().any(|it| it.is_named(name))
-    });
-    let is_named_shown = props.tab.is_none() && names().any(|name| props.view.is_named(name));
-    // A view's tab also closes the detail tab, so that the view has the whole pane.
-    let view = |view: View, text: AttrValue, testid: &'static str, is_shown: bool| {
-        let show = click_callback(controller, move |controller| {
-            controller.dispatch(PageEvent::View(view));
-            controller.dispatch(Event::Tab(None));
-            notify(controller, DrillEvent::Look);
-        });
-        let is_first = props.views.first().is_none_or(|it| *it == view);
-        let is_needed = names().any(|name| view.is_named(name))
-            || (is_any_named && !is_named_shown && (is_first || is_shown));
-        render_tab(text, testid, is_shown, is_needed, show)
-    };
-    let is_main = |it: &View| props.views.len() < View::ALL.len() || View::MAIN.contains(it);
-    let views = |are_main: bool| -> Html {
-        let chosen = props.views.iter().filter(|it| is_main(it) == are_main);
-        chosen
-            .map(|it| {
-                view(*it, it.title(), it.testid(), *it == props.view && !props.is_view_covered)
-            })
-            .collect()
-    };
-    let main_views = match props.views {
-        [] => view(
-            View::Members,
-            say("Cluster"),
-            "view-cluster",
-            props.tab.is_none() && !props.is_view_covered && props.registry_offer != Some(true),
-        ),
-        _ => views(true),
-    };
-    let detail = |it: Tab| {
-        let show = click_callback(controller, move |controller| {
-            controller.dispatch(Event::Tab(Some(it)));
-            controller.dispatch(Event::Show(Pane::Cluster));
-            notify(controller, DrillEvent::Look);
-        });
-        let is_shown = props.tab == Some(it);
-        let is_needed = names().any(|name| it.is_named(name)) || (is_any_named && is_shown);
-        render_tab(it.title(), it.testid(), is_shown, is_needed, show)
-    };
-    let mut main_tabs = Vec::from_iter(props.main_tabs.iter().copied().map(detail));
-    if let Some(is_shown) = props.registry_offer {
-        let show = click_callback(controller, |controller| {
-            controller.dispatch(Event::OfferRegistry);
-            controller.dispatch(Event::Show(Pane::Cluster));
-        });
-        main_tabs.insert(
-            1,
-            render_tab(View::Registry.title(), View::Registry.testid(), is_shown, false, show),
-        );
-    }
-    let (layout_icon, layout_label) = match props.layout {
-        Layout::Diagram => (Icon::Rows, say("Put the terminal below the diagram")),
-        Layout::Terminal => (Icon::Columns, say("Put the terminal beside the diagram")),
-    };
-    let other_tabs = Tab::simulated().filter(|it| !props.main_tabs.contains(it));
-    let others =
-        html! { <><div>{ views(false) }</div><div>{ for other_tabs.map(detail) }</div></> };
-    // The menu is named after its open entry.
-    let open_view =
-        Some(props.view).filter(|it| !is_main(it) && !props.is_view_covered).map(View::title);
-    let open_other =
-        props.tab.filter(|it| !props.main_tabs.contains(it)).map(Tab::title).or(open_view);
-    let presents = props.is_presenting;
-    let maximise =
-        controller.event_callback(Event::Maximise((!props.is_maximised).then_some(Pane::Cluster)));
-    html! {
-        <div
-            class="tab-bar bar"
-            data-views={(!props.views.is_empty()).to_string()}
-            data-detail={props.tab.is_some().to_string()}
-        >
-            <div class="tab-list" role="group" aria-label={say("Views")}>
-                <div class="view-tabs">{ main_views }</div>
-                <div class="detail-tabs">{ for main_tabs }</div>
-                if props.is_simple {
-                    <div key="menu" class="more-tabs quiet" data-open={open_other.is_some().to_string()}>
-                        { render_menu(
-                            "more-tabs",
-                            open_other.unwrap_or_else(|| say("More")),
-                            say("More views"),
-                            others,
-                        ) }
-                    </div>
-                } else {
-                    <div key="row" class="other-tabs">{ others }</div>
-                }
-            </div>
-            <div class={classes!("pane-buttons", quiet_unless(props.needs_present))}>
-                { render_picture_menu("stage") }
+    let buttons = |are_main: bool| -> Html {
+        let button = |&Entry { target, ref title, testid, is_shown, .. }: &Entry| {
+            html! {
                 <button
-                    class="borderless present"
-                    aria-pressed={presents.to_string()}
-                    title={say("Larger text and fewer controls, for a projector")}
-                    data-testid="present"
-                    onclick={click_callback(controller, move |controller| set_presenting(controller, !presents))}
+                    key={testid}
+                    aria-pressed={is_shown.to_string()}
+                    data-view=""
+                    data-testid={testid}
+                    onclick={click_callback(controller, move |it| show(it, target))}
                 >
-                    { render_icon(Icon::Present) }
-                    <span>{ say(if presents { "Exit" } else { "Present" }) }</span>
+                    { title }
                 </button>
-                { render_icon_button(
-                    layout_icon,
-                    layout_label,
-                    "layout",
-                    controller.event_callback(Event::Layout(props.layout.other())),
-                ) }
-                { render_maximise_button(props.is_maximised, "maximise-stage", maximise) }
+            }
+        };
+        props.entries.iter().filter(|it| it.is_main == are_main).map(button).collect()
+    };
+    let items = html! {
+        <>
+            <div class="menu-group">{ buttons(false) }</div>
+            <div class="menu-group">{ render_options(props) }</div>
+        </>
+    };
+    let is_in_menu = props.entries.iter().any(|it| it.is_shown && !it.is_main);
+
+    html! {
+        <div class="tab-bar">
+            <div class="tab-list" role="group" aria-label={say("Views")}>{ buttons(true) }</div>
+            <div class={classes!("more-tabs", (is_in_menu && props.added.is_none()).then_some("current"))}>
+                { render_menu("more-tabs", say("View"), say("More views"), items) }
+            </div>
+            <div class="pane-buttons">
+                { render_if(props.has_present, || render_present_button(props)) }
+                { render_if(props.has_new_cluster, || html! {
+                    <button
+                        title={say("This cluster's seed and checks; start a new cluster or a scene")}
+                        data-testid="door-button"
+                        onclick={controller.event_callback(PageEvent::Open(Dialog::Start))}
+                    >
+                        { say("New cluster") }
+                    </button>
+                }) }
             </div>
         </div>
     }
 }
 
-fn render_tab(
-    text: AttrValue,
-    testid: &'static str,
-    is_shown: bool,
-    is_needed: bool,
-    onclick: Callback<MouseEvent>,
-) -> Html {
+fn render_present_button(props: &Props) -> Html {
+    let is_on = props.is_presenting;
     html! {
         <button
-            key={testid}
-            class={quiet_unless(is_needed)}
-            aria-pressed={is_shown.to_string()}
-            data-testid={testid}
-            {onclick}
+            class="borderless present"
+            title={say("Larger text and fewer controls, for a projector")}
+            data-testid="present"
+            onclick={click_callback(&props.controller, move |it| set_presenting(it, !is_on))}
         >
-            { text }
+            { render_icon(Icon::Present) }
+            <span>{ say(if is_on { "Exit" } else { "Present" }) }</span>
         </button>
     }
 }
 
-/// The bottom navigation that selects the pane on a small screen.
-pub(crate) fn render_bottom_nav(controller: &ControllerHandle, state: &State) -> Html {
-    let shown = state.page.pane;
-    let learning = &state.activities.learning;
-    let has_editor = state.shows_demonstration_editor();
-    let is_passed = learning.lesson.is_some() && learning.active_run().phase == Phase::Passed;
-    let button = |pane: Pane| {
-        let current = (pane == shown).then_some("page");
-        let done = (is_passed && pane == Pane::Lesson).then_some("done");
-        html! {
-            <button
-                key={pane.as_str()}
-                class={done}
-                aria-current={current}
-                onclick={controller.event_callback::<MouseEvent>(Event::Show(pane))}
-            >
-                { if has_editor && pane == Pane::Lesson { say("Steps") } else { pane.title() } }
-            </button>
-        }
-    };
-    let has = |pane: &Pane| learning.open || has_editor || *pane != Pane::Lesson;
-    html! {
-        <nav class="tabs" aria-label={say("Panes")}>
-            <>{ for Pane::ALL.into_iter().filter(has).map(button) }</>
-            { render_reveal_button(controller, state.page.reveals_controls, "controls-reveal-nav") }
-        </nav>
+fn render_options(props: &Props) -> Html {
+    let controller = &props.controller;
+    let send = |event: Event| controller.event_callback(event);
+    let mut items = Vec::new();
+
+    if let Some(added @ AddedControls { cluster, tools }) = props.added {
+        let toggle = |added| send(Event::AddControls(added));
+        items.extend([
+            render_switch(
+                "add-faults",
+                say("Faults and time"),
+                cluster,
+                toggle(AddedControls { cluster: !cluster, ..added }),
+            ),
+            render_switch(
+                "add-tools",
+                say("Filters and switches"),
+                tools,
+                toggle(AddedControls { tools: !tools, ..added }),
+            ),
+        ]);
     }
+    let Props { shows_heartbeats: heartbeats, shows_keepalives: keepalives, .. } = *props;
+    items.extend([
+        render_switch(
+            "show-heartbeats",
+            say("Show heartbeats"),
+            heartbeats,
+            send(PageEvent::Heartbeats(!heartbeats).into()),
+        ),
+        render_switch(
+            "show-keepalives",
+            say("Show keep-alives"),
+            keepalives,
+            send(PageEvent::Keepalives(!keepalives).into()),
+        ),
+        render_if(props.has_selection, || {
+            render_item(
+                "member-details",
+                say("Member details and links"),
+                send(Event::Tab(Some(Tab::Members))),
+            )
+        }),
+        render_if(props.offers_manual_mode, || {
+            render_item(
+                "manual-on",
+                say("Manual mode"),
+                click_callback(controller, enter_manual_mode),
+            )
+        }),
+        render_if(!props.has_present, || {
+            render_item(
+                "present",
+                say("Present"),
+                click_callback(controller, |it| set_presenting(it, true)),
+            )
+        }),
+        render_formats("stage-picture"),
+    ]);
+
+    if let Some(layout) = props.layout.filter(|_| !props.is_presenting) {
+        let label = match layout {
+            Layout::Diagram => say("Put the terminal below the diagram"),
+            Layout::Terminal => say("Put the terminal beside the diagram"),
+        };
+        let maximise = Event::Maximise((!props.is_maximised).then_some(Pane::Cluster));
+        items.extend([
+            render_item("layout", label, send(Event::Layout(layout.other()))),
+            render_switch(
+                "maximise-stage",
+                say("Hide the terminal"),
+                props.is_maximised,
+                send(maximise),
+            ),
+        ]);
+    }
+    items.into_iter().collect()
 }
 
-/// A touch screen has no pointer to reveal the quiet controls. The style sheet hides this button elsewhere.
-pub(crate) fn render_reveal_button(
-    controller: &ControllerHandle,
-    is_on: bool,
-    testid: &'static str,
-) -> Html {
-    html! {
-        <button
-            class="square reveal"
-            aria-label={say("Show all controls")}
-            aria-pressed={is_on.to_string()}
-            data-testid={testid}
-            onclick={controller.event_callback(PageEvent::RevealControls(!is_on))}
-        />
+fn enter_manual_mode(controller: &Rc<Controller>) {
+    if !controller.refuse_if_attached() {
+        with_second_module(controller, |controller, code| (code.set_manual_mode)(controller, true));
     }
 }

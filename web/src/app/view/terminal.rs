@@ -1,20 +1,25 @@
 //! Gives the terminal its data.
 
-use crate::activity::screen::{Controls, Screen};
-use crate::activity::workbench::layout::Pane;
+use crate::activity::screen::Screen;
+use crate::activity::workbench::layout::{Layout, Pane};
 use crate::app::controller::handle::ControllerHandle;
 use crate::app::lazy::{LazyComponent, render_lazy};
 use crate::app::state::State;
 use crate::app::state::suggestions::suggestions;
 use crate::browser::dom::is_touch_screen;
+use crate::browser::language::say;
+use crate::browser::site::Embed;
 use crate::terminal::view::words::Words;
-use crate::terminal::view::{Props, pane};
+use crate::terminal::view::{ConsolePane, Props, pane};
+use crate::widgets::render_if;
+use crate::widgets::size::Viewport;
 use std::rc::Rc;
 use yew::prelude::*;
 
 fn pane_props(
     controller: &ControllerHandle,
     state: &State,
+    screen: &Screen,
     host: &Rc<str>,
     shown: bool,
 ) -> pane::Props {
@@ -27,7 +32,7 @@ fn pane_props(
         is_split: state.terminal.consoles.shown().len() > 1,
         text_size: state.page.settings.text_size,
         history: state.page.history.clone(),
-        shows_tips: state.page.settings.shows_tips,
+        shows_tips: state.shows_tips(screen),
         completion_enabled: state.is_completion_enabled(),
         completion_reply: state.terminal.completion_reply.clone(),
         insert: state.page.insert.clone(),
@@ -42,11 +47,53 @@ fn pane_props(
     }
 }
 
-pub(crate) fn console_props(
+pub(crate) fn render_terminal(
     controller: &ControllerHandle,
     state: &State,
-    controls: &Controls,
-) -> Props {
+    screen: &Screen,
+) -> Html {
+    let lazy = |part| render_lazy(controller, state, part);
+    let class = classes!(
+        "pane",
+        "console",
+        screen.has_guide.then_some("beside-guide"),
+        (screen.has_guide
+            && state.layout(screen) == Layout::Diagram
+            && state.maximised.is_none()
+            && !state.page.is_presenting)
+            .then_some("narrow"),
+        (state.shows_diagram() && state.session.diagram.replays.stage() == Some("reply"))
+            .then_some("replying"),
+        (state.activities.drill.open && screen.primary.is_some()).then_some("after-pass"),
+        (state.edited_file().is_some() || state.terminal.pager.is_some()).then_some("paging"),
+    );
+    html! {
+        <section {class} aria-label={say("Terminal")} data-testid="terminal">
+            { render_if(state.has_small_screen(), || lazy(LazyComponent::StepBar)) }
+            { lazy(LazyComponent::SetupNotice) }
+            <ConsolePane ..console_props(controller, state, screen) />
+            { lazy(LazyComponent::Words) }
+            { lazy(LazyComponent::Editor) }
+        </section>
+    }
+}
+
+/// A small screen has the title bar only where it is needed.
+fn has_title(state: &State, screen: &Screen) -> bool {
+    let is_idle_front_page =
+        state.is_front_page() && state.consoles().all(|it| it.blocks.is_empty());
+    let is_spare = state.has_small_screen()
+        && (state.page.pane != Pane::Console
+            || (has_words(state, screen) && state.page.window.0 < 560));
+    !state.page.is_presenting
+        && (state.console_names().len() > 1 || !(is_idle_front_page || is_spare))
+}
+
+fn console_props(controller: &ControllerHandle, state: &State, screen: &Screen) -> Props {
+    let controls = &state.stage_controls(screen);
+    let is_low =
+        state.has_small_screen() && state.page.window.1 <= 700 && state.page.pane != Pane::Console;
+    let has_suggestions = !(state.page.is_presenting || is_low || has_words(state, screen));
     let shown = state.page.pane == Pane::Console;
     let consoles = &state.terminal.consoles;
     let is_paging = state.terminal.pager.is_some() && state.page.has_second_module;
@@ -55,7 +102,7 @@ pub(crate) fn console_props(
         panes: consoles
             .shown()
             .iter()
-            .map(|host| pane_props(controller, state, host, shown))
+            .map(|host| pane_props(controller, state, screen, host, shown))
             .collect(),
         shows_tips: state.page.settings.shows_tips,
         completion_enabled: state.is_completion_enabled(),
@@ -67,10 +114,13 @@ pub(crate) fn console_props(
             .into_iter()
             .map(|it| (it.clone(), consoles.unread.contains(&it)))
             .collect(),
-        named_hosts: controls.names.clone(),
+        named_hosts: screen.controls.is_calm.then(|| controls.names.clone()),
+        has_title: has_title(state, screen),
+        is_editing: state.edited_file().is_some() && state.page.has_second_module,
         new_host: state.new_console_name(),
-        is_maximised: state.maximised == Some(Pane::Console),
-        suggestions: suggestions(state),
+        is_maximised: (!state.has_small_screen() && !Embed::is_single_pane())
+            .then_some(state.maximised == Some(Pane::Console)),
+        suggestions: if has_suggestions { suggestions(state) } else { Vec::new() },
         upload: render_lazy(controller, state, LazyComponent::Upload),
         pager: is_paging.then(|| render_lazy(controller, state, LazyComponent::Pager)),
         branch: (state.session.branches.all.len() > 1
@@ -90,7 +140,10 @@ pub(crate) fn has_words(state: &State, screen: &Screen) -> bool {
 pub(crate) fn render_words(controller: ControllerHandle, state: &State) -> Html {
     let screen = state.screen();
     let console = &state.terminal.console;
-    let Some(solution) = screen.words.clone().filter(|_| has_words(state, &screen)) else {
+    let is_in_sight =
+        state.page.pane == Pane::Console || Viewport::of(state.page.window) != Viewport::Narrow;
+    let Some(solution) = screen.words.clone().filter(|_| has_words(state, &screen) && is_in_sight)
+    else {
         return html! { <span hidden=true /> };
     };
     let reply = state.terminal.completion_reply.clone();

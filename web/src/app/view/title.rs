@@ -6,6 +6,7 @@ use crate::app::controller::handle::ControllerHandle;
 use crate::app::library::view::cards::scene_text;
 use crate::browser::language::{current_code, fill};
 use crate::session::params::Params;
+use crate::session::section::Section;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -17,7 +18,7 @@ pub(crate) struct Props {
     pub(crate) drill: Rc<DrillState>,
     pub(crate) params: Rc<Params>,
     pub(crate) puzzle: Option<String>,
-    pub(crate) in_library: bool,
+    pub(crate) section: Option<Section>,
 }
 
 #[component]
@@ -31,8 +32,7 @@ pub(crate) fn DocumentTitle(props: &Props) -> Html {
         Some(card.text(&current_code())?.title.clone())
     });
     let subject = match (&props.drill.drill, lesson, &props.params.scene) {
-        _ if props.in_library => Some(fill("Library", &[])),
-        _ if props.drill.shows_practice_page() => Some(fill("Practice", &[])),
+        _ if props.section.is_some() => props.section.map(|it| it.title().to_string()),
         _ if puzzle.is_some() => puzzle,
         (Some(drill), ..) => Some(crate::browser::language::translate(&drill.title)),
         (_, Some(lesson), _) => Some(lesson.title.clone()),

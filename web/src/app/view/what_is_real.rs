@@ -166,6 +166,7 @@ fn render_benchmark(props: &Props) -> Html {
             <button
                 class="primary"
                 disabled={running}
+                hidden={props.controller.state().session.params.is_attached}
                 data-testid="measure"
                 title={say("Runs a 3 s benchmark in a separate cluster and measures the last 1.5 s")}
                 onclick={measure}

@@ -7,6 +7,7 @@ use crate::session::why_button::render_why_button;
 use crate::terminal::console::CLIENT_WARNING;
 use crate::terminal::console::{Block, Kind, Piece, binary, has_failed, status_items};
 use crate::terminal::{TerminalHandle, TerminalRequest};
+use crate::widgets::extras::{Extra, Selection, use_extras};
 use crate::widgets::size::SizeObserver;
 use editor::table;
 use std::rc::Rc;
@@ -55,6 +56,7 @@ pub(crate) fn BlockView(props: &Props) -> Html {
     let pre = use_node_ref();
     let is_wide = use_state_eq(|| false);
     let is_turned = use_state(|| false);
+    let extras = use_extras();
     use_effect_with((block.output.bytes, output), {
         let pre = pre.clone();
         let is_wide = is_wide.setter();
@@ -109,7 +111,7 @@ pub(crate) fn BlockView(props: &Props) -> Html {
                     { say(if *is_turned { "Show as printed" } else { "Show all columns" }) }
                 </button>
             }
-            { render_status(props) }
+            { render_status(props, &extras) }
             { render_tips(&props.terminal, if props.shows_tips { &block.tips } else { &[] }, props.is_newest) }
             { render_copy_button(props, pre) }
         </li>
@@ -263,9 +265,15 @@ fn render_text_run(text: &str, class: &'static str) -> Html {
 
 /// The status line. Unless the command failed, it appears only while its marker is hovered or
 /// focused. Only the newest marker is a tab stop, so that Tab does not visit hundreds of them.
-fn render_status(props: &Props) -> Html {
-    let facts = status_items(&props.block);
-    let on_request = !facts.is_empty() && !has_failed(&props.block);
+fn render_status(props: &Props, extras: &Selection) -> Html {
+    let mut facts = status_items(&props.block);
+    let has_failed = has_failed(&props.block);
+    if !extras.has(Extra::CommandFacts) {
+        facts.truncate(usize::from(has_failed));
+    } else if has_failed && !extras.has(Extra::Details) {
+        facts.retain(|(class, _)| !["revision", "endpoint", "leader", "time"].contains(class));
+    }
+    let on_request = !facts.is_empty() && !has_failed;
     html! {
         <div
             class={on_request.then_some("on-request")}
@@ -294,7 +302,7 @@ fn render_status(props: &Props) -> Html {
 
 /// The question for a command that called etcd or found nothing, or for the failure of a program that
 /// operates a cluster.
-fn question_about(block: &Block) -> Option<Question> {
+pub(super) fn question_about(block: &Block) -> Option<Question> {
     const OPERATORS: [&str; 7] =
         ["etcdctl", "etcdutl", "etcd ", "kubectl", "kubeadm", "systemctl", "curl"];
     let after = block.after.as_ref()?;

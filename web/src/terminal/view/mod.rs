@@ -12,8 +12,9 @@ pub(crate) mod words;
 use super::{TerminalHandle, TerminalRequest};
 use crate::browser::language::{fill, say};
 use crate::session::handle::Request;
-use crate::widgets::icons::render_maximise_button;
-use crate::widgets::menu::render_menu;
+use crate::widgets::extras::{Extra, render_extra};
+use crate::widgets::menu::{self, render_item, render_menu};
+use crate::widgets::render_if;
 use draw::texts;
 use pane::Pane;
 use std::rc::Rc;
@@ -38,11 +39,15 @@ pub(crate) struct Props {
     pub(crate) host: Rc<str>,
     /// All consoles, each with whether it has output that has not been shown.
     pub(crate) hosts: Vec<(Rc<str>, bool)>,
-    /// On a calm screen, the tabs of other machines are quiet.
-    pub(crate) named_hosts: Vec<String>,
+    /// The machines that the guide names, if the others are in the menu.
+    pub(crate) named_hosts: Option<Vec<String>>,
+    pub(crate) has_title: bool,
+    /// An editor has the place of the panes.
+    pub(crate) is_editing: bool,
     /// The name for another console on the active one's machine.
     pub(crate) new_host: String,
-    pub(crate) is_maximised: bool,
+    /// `None` if the terminal cannot be maximised.
+    pub(crate) is_maximised: Option<bool>,
     /// Commands to try.
     pub(crate) suggestions: Vec<String>,
     /// These two are from the second module.
@@ -55,10 +60,10 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn ConsolePane(props: &Props) -> Html {
     let is_split = props.panes.len() > 1;
-    let is_paging = props.pager.is_some();
+    let is_paging = props.pager.is_some() || props.is_editing;
     // A hidden field cannot take the focus, so it has to wait for this render.
     let was_paging = use_mut_ref(|| false);
-    use_effect_with(is_paging, {
+    use_effect_with(props.pager.is_some(), {
         let terminal = props.terminal.clone();
         move |is_paging| {
             if was_paging.replace(*is_paging) && !is_paging {
@@ -67,7 +72,10 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
         }
     });
     html! {
-        <div class="console-box" data-text-size={props.text_size.to_string()}>
+        <div
+            class={classes!("console-box", props.is_editing.then_some("editing"))}
+            data-text-size={props.text_size.to_string()}
+        >
             { render_title(props) }
             <div class={classes!("terminal-panes", is_split.then_some("split"))} hidden={is_paging}>
                 { for props.panes.iter().enumerate().map(|(at, pane)| html! { <Pane key={at} ..pane.clone() /> }) }
@@ -78,37 +86,91 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
     }
 }
 
+impl Props {
+    /// Whether a console has a tab, and is not in the menu.
+    fn has_tab(&self, (host, is_unread): &(Rc<str>, bool)) -> bool {
+        *host == self.host
+            || *is_unread
+            || host.contains(':')
+            || self.named_hosts.as_ref().is_none_or(|names| names.iter().any(|it| **it == **host))
+    }
+}
+
 fn render_title(props: &Props) -> Html {
-    let maximise = props.terminal.callback(TerminalRequest::Maximise(!props.is_maximised));
-    let completion = say(if props.completion_forbidden {
-        "Completion is disabled by this page's URL"
-    } else {
-        "Complete with Tab, and suggest commands from the history"
-    });
-    let is_used = props.panes.iter().any(|pane| !pane.console.blocks.is_empty());
-    let is_several = props.hosts.len() > 1;
+    let branch = props.branch.map(crate::session::branches::branch_label);
+    // The upload field also takes the files that are dropped on the terminal, so it stays.
     html! {
-        <div class={classes!("title-row", "bar", is_several.then_some("several"), is_used.then_some("used"))}>
+        <div class="title-row" hidden={!props.has_title}>
             { render_tabs(props) }
-            <span
-                class="terminal-branch"
-                hidden={props.branch.is_none()}
-                data-testid="terminal-branch"
-            >
-                {
-                    for props.branch.map(|branch| {
-                        fill("branch {0}", &[&crate::session::branches::branch_label(branch)])
-                    })
-                }
+            <span class="terminal-branch" hidden={branch.is_none()} data-testid="terminal-branch">
+                { for branch.map(|it| fill("branch {0}", &[&it])) }
             </span>
-            <div class="terminal-tools quiet">
+            <div class="terminal-tools">{ render_tools_menu(props) }</div>
+        </div>
+    }
+}
+
+fn render_tools_menu(props: &Props) -> Html {
+    let terminal = &props.terminal;
+    let item = |text, keys: &str, testid: &'static str, request| {
+        html! {
+            <button data-testid={testid} onclick={terminal.callback(request)}>
+                <span>{ text }</span>
+                if !keys.is_empty() { <kbd>{ keys }</kbd> }
+            </button>
+        }
+    };
+    let onchange = {
+        let terminal = terminal.clone();
+        move |event: Event| {
+            let size = event.target_unchecked_into::<HtmlSelectElement>().value().parse();
+            terminal.request(TerminalRequest::TextSize(size.unwrap_or(0)));
+        }
+    };
+    let option = |(size, name): (u8, &'static str)| {
+        html! { <option value={size.to_string()} selected={size == props.text_size}>{ say(name) }</option> }
+    };
+    let other_hosts = props.hosts.iter().filter(|it| !props.has_tab(it));
+    let active = props.panes.iter().find(|it| it.is_active);
+    let question = active.and_then(|it| block::question_about(it.console.blocks.last()?));
+    let why = question.map(|it| terminal.session().callback(Request::Why(it)));
+    let why = why.map(|it| render_item("console-why", say("Explain the last command"), it));
+    let is_maximised = props.is_maximised == Some(true);
+    let maximise = terminal.callback(TerminalRequest::Maximise(!is_maximised));
+
+    let items = html! {
+        <>
+            <div class="menu-group">
+                <>{ for other_hosts.map(|it| render_host(props, it)) }</>
+                { render_item(
+                    "console-more",
+                    fill("New terminal on {0}", &[&props.host.split(':').next().unwrap_or_default()]).into(),
+                    terminal.session().callback(Request::OpenTerminal(props.new_host.clone())),
+                ) }
+                { render_if(props.panes.len() == 1, || {
+                    item(say("Second pane"), "", "console-second-pane", TerminalRequest::Split)
+                }) }
                 { props.upload.clone() }
+            </div>
+            <div class="menu-group">
+                { render_extra(Extra::Why, render_if(why.is_some(), || why.unwrap_or_default())) }
+                { item(say("Search the output"), "Ctrl-Shift-F", "console-search", TerminalRequest::Search) }
+                { item(say("Clear"), "Ctrl-L", "console-clear", TerminalRequest::Clear) }
+                { render_if(props.is_maximised.is_some(), || {
+                    menu::render_switch("maximise-terminal", say("Hide the diagram"), is_maximised, maximise)
+                }) }
+            </div>
+            <div class="menu-group">
                 { render_switch(
                     props,
                     "switch-completion",
                     SwitchView {
                         name: say("Completion"),
-                        title: completion,
+                        title: say(if props.completion_forbidden {
+                            "Completion is disabled by this page's URL"
+                        } else {
+                            "Complete with Tab, and suggest commands from the history"
+                        }),
                         on: props.completion_enabled,
                         disabled: props.completion_forbidden,
                     },
@@ -125,49 +187,22 @@ fn render_title(props: &Props) -> Html {
                     },
                     TerminalRequest::Tips,
                 ) }
-                { render_tools_menu(props) }
-                { render_maximise_button(props.is_maximised, "maximise-terminal", maximise) }
+                <label>
+                    { say("Text size") }
+                    <select data-testid="console-text-size" {onchange}>{ for TEXT_SIZES.map(option) }</select>
+                </label>
             </div>
-        </div>
-    }
-}
-
-fn render_tools_menu(props: &Props) -> Html {
-    let item = |text, keys: &str, testid: &'static str, request| {
-        html! {
-            <button data-testid={testid} onclick={props.terminal.callback(request)}>
-                <span>{ text }</span>
-                if !keys.is_empty() { <kbd>{ keys }</kbd> }
-            </button>
-        }
-    };
-    let terminal = props.terminal.clone();
-    let onchange = move |event: Event| {
-        let size = event.target_unchecked_into::<HtmlSelectElement>().value().parse();
-        terminal.request(TerminalRequest::TextSize(size.unwrap_or(0)));
-    };
-    let option = |(size, name): (u8, &'static str)| {
-        html! { <option value={size.to_string()} selected={size == props.text_size}>{ say(name) }</option> }
-    };
-    let items = html! {
-        <>
-            { item(say("Search the output"), "Ctrl-Shift-F", "console-search", TerminalRequest::Search) }
-            if props.panes.len() == 1 {
-                { item(say("Second pane"), "", "console-second-pane", TerminalRequest::Split) }
-            }
-            { item(say("Clear"), "Ctrl-L", "console-clear", TerminalRequest::Clear) }
-            <label>
-                { say("Text size") }
-                <select data-testid="console-text-size" {onchange}>{ for TEXT_SIZES.map(option) }</select>
-            </label>
         </>
     };
-    render_menu("console-menu", say("More"), say("More terminal tools"), items)
+    render_menu("console-menu", say("Tools"), say("More terminal tools"), items)
 }
 
 fn render_suggestions(props: &Props) -> Html {
     html! {
-        <div class="suggestions" hidden={props.suggestions.is_empty() || props.pager.is_some()}>
+        <div
+            class="suggestions"
+            hidden={props.suggestions.is_empty() || props.pager.is_some() || props.is_editing || props.panes.len() > 1}
+        >
             <span>{ say("Try") }</span>
             { for props.suggestions.iter().map(|command| html! {
                 <button
@@ -183,45 +218,33 @@ fn render_suggestions(props: &Props) -> Html {
     }
 }
 
-/// Buttons that switch between terminals or open another on the current machine.
+/// The buttons that switch between terminals. A single one is only a label.
 fn render_tabs(props: &Props) -> Html {
-    let go = |host: String| props.terminal.session().callback(Request::OpenTerminal(host));
-    let tab = |(host, is_unread): &(Rc<str>, bool)| {
-        let is_needed = *host == props.host
-            || *is_unread
-            || host.contains(':')
-            || props.named_hosts.iter().any(|it| **it == **host);
-        html! {
-            <button
-                key={host.to_string()}
-                class={classes!("borderless", (!is_needed).then_some("quiet"))}
-                aria-pressed={(*host == props.host).to_string()}
-                data-testid="console-host"
-                data-host={host.to_string()}
-                data-unread={is_unread.to_string()}
-                title={is_unread.then(|| say("New output"))}
-                translate="no"
-                onclick={go(host.to_string())}
-            >
-                { &**host }
-            </button>
-        }
+    let tabs = Vec::from_iter(props.hosts.iter().filter(|it| props.has_tab(it)));
+    let tabs = match tabs[..] {
+        [(host, _)] => html! {
+            <b translate="no" data-testid="console-host" data-host={host.to_string()}>{ &**host }</b>
+        },
+        _ => tabs.into_iter().map(|it| render_host(props, it)).collect(),
     };
-    let machine = props.host.split(':').next().unwrap_or_default();
+    html! { <div class="terminal-tabs" role="group" aria-label={say("Terminals")}>{ tabs }</div> }
+}
+
+fn render_host(props: &Props, (host, is_unread): &(Rc<str>, bool)) -> Html {
     html! {
-        <div class="terminal-tabs" role="group" aria-label={say("Terminals")}>
-            { for props.hosts.iter().map(tab) }
-            <button
-                key="more"
-                class="borderless quiet"
-                data-testid="console-more"
-                title={fill("New terminal on {0}", &[&machine])}
-                aria-label={fill("New terminal on {0}", &[&machine])}
-                onclick={go(props.new_host.clone())}
-            >
-                { "+" }
-            </button>
-        </div>
+        <button
+            key={host.to_string()}
+            class="borderless"
+            aria-pressed={(*host == props.host).to_string()}
+            data-testid="console-host"
+            data-host={host.to_string()}
+            data-unread={is_unread.to_string()}
+            title={is_unread.then(|| say("New output"))}
+            translate="no"
+            onclick={props.terminal.session().callback(Request::OpenTerminal(host.to_string()))}
+        >
+            { &**host }
+        </button>
     }
 }
 
@@ -243,8 +266,8 @@ fn render_switch(
     let onchange = props.terminal.callback(change(!on));
     html! {
         <label class="switch" {title}>
-            <input type="checkbox" data-testid={testid} checked={on} {disabled} {onchange} />
             { name }
+            <input type="checkbox" data-testid={testid} checked={on} {disabled} {onchange} />
         </label>
     }
 }

@@ -285,16 +285,20 @@ fn render_blocks(props: &Props) -> Html {
     }
 }
 
-/// Scrolls back to the newest command's line, if its output has pushed that out of sight. Unless
-/// it is help, the output has to fit, because its end has the error.
+/// Scrolls back to the newest command's line, if its output or its tip has pushed that out of sight.
+/// Of an output that does not fit, it shows the end, which has the error, unless it is help.
 fn show_newest_command(screen: &NodeRef, end: &mut AutoScroll, is_help: bool) -> Option<()> {
     let screen = screen.cast::<Element>()?;
     let block: HtmlElement =
         screen.query_selector("ol > .block:last-child").ok()??.dyn_into().ok()?;
-    let tip = block.query_selector(".teacher").ok().flatten().map_or(0, |it| it.client_height());
-    let fits = block.offset_height() - tip <= screen.client_height();
-    (block.offset_height() > screen.client_height() && (is_help || fits))
-        .then(|| end.hold_at(&screen, block.offset_top()))
+    let height = |it: Option<Element>| it.map_or(0, |it| it.client_height());
+    let room = screen.client_height() - height(screen.query_selector(".input-line").ok()?);
+    let tip = height(block.query_selector(".teacher").ok()?);
+    let output = block.offset_height() - tip;
+
+    let skipped = if is_help || output <= room { 0 } else { output - (room - tip).max(room / 2) };
+    let top = block.offset_top() + skipped;
+    (block.offset_height() > room).then(|| end.hold_at(&screen, top))
 }
 
 fn focus_field(screen: &NodeRef) -> Option<()> {

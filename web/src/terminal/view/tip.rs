@@ -2,6 +2,7 @@
 
 use crate::browser::fetch::fetch;
 use crate::browser::language::{current_language, fill, say};
+use crate::browser::site::Embed;
 use crate::terminal::{TerminalHandle, TerminalRequest};
 use frame::{Offer, OtherCluster, Tip};
 use yew::prelude::*;
@@ -49,6 +50,10 @@ fn render_offer(terminal: &TerminalHandle, offer: &Offer, tabindex: &'static str
             </button>
         };
     };
+    // The embedding page has chosen the cluster, and its script relies on it.
+    if Embed::get().is_some() {
+        return html! { <span hidden=true /> };
+    }
     let label = match cluster {
         OtherCluster::V2Api => fill("Open a cluster with v2 and run it", &[]),
         OtherCluster::Release(release) => fill("Open etcd {0} and run it", &[release]),

@@ -4,7 +4,7 @@ use crate::browser::dom::element_by_testid;
 use crate::browser::files::{collect_files, drag_data};
 use crate::browser::language::{fill, say};
 use crate::terminal::{TerminalHandle, TerminalRequest};
-use crate::widgets::icons::{Icon, render_icon};
+
 use bytes::Bytes;
 use gloo::events::{EventListener, EventListenerOptions};
 use js_sys::{Array, Function, Reflect, Uint8Array};
@@ -41,12 +41,11 @@ pub(crate) fn Upload(props: &Props) -> Html {
     });
     html! {
         <label class="upload">
-            { render_icon(Icon::Upload) }
+            { say("Upload file\u{2026}") }
             <input
                 type="file"
                 multiple=true
-                aria-label={say("Upload file\u{2026}")}
-                title={say("Upload file\u{2026}")}
+
                 data-testid="upload-file"
                 {onchange}
             />

@@ -6,8 +6,10 @@ use crate::browser::language::{current_language, fill, say};
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::replay::{ReplayEvent, ShownCaption};
 use crate::session::why_button::render_why_button;
+use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::icons::Icon;
 use crate::widgets::player::{Button, Command, Player};
+use crate::widgets::render_if;
 use crate::widgets::text::render_code_spans;
 use draw::{Gauge, Headline as Summary};
 use frame::Frame;
@@ -27,9 +29,11 @@ pub(crate) struct Props {
     pub(crate) is_setting_up: bool,
     #[prop_or_default]
     pub(crate) hides_term: bool,
-    /// Otherwise a calm screen makes the quorum gauge quiet.
     #[prop_or(true)]
-    pub(crate) needs_gauge: bool,
+    pub(crate) has_gauge: bool,
+    /// Otherwise a replay has buttons only while it is paused.
+    #[prop_or(true)]
+    pub(crate) has_player: bool,
     /// `None` in a comparison, which has no replays.
     #[prop_or_default]
     pub(crate) caption: Option<ShownCaption>,
@@ -57,7 +61,11 @@ pub(crate) fn Headline(props: &Props) -> Html {
     };
     let summary = if props.hides_term { summary.without_term() } else { summary };
     let is_ready = props.started && !props.is_setting_up;
-    let quorum = is_ready.then(|| draw::gauge(&props.frame, &current_language())).flatten();
+    let quorum = (is_ready && props.has_gauge)
+        .then(|| draw::gauge(&props.frame, &current_language()))
+        .flatten();
+    let has_detail = use_extras().has(Extra::Details) && !has_caption;
+    let player = caption.filter(|it| props.has_player || it.is_paused);
     let question = if props.alarms.is_empty() { Question::Leader } else { Question::Alarm };
     html! {
         <div
@@ -85,7 +93,7 @@ pub(crate) fn Headline(props: &Props) -> Html {
                     { summary.text }
                 </p>
                 <p
-                    class={if has_caption { "unseen" } else { "headline-detail" }}
+                    class={if has_detail { "headline-detail" } else { "unseen" }}
                     title={summary.detail.clone()}
                 >
                     {
@@ -98,28 +106,23 @@ pub(crate) fn Headline(props: &Props) -> Html {
                 </p>
             </div>
             <div class="beside-headline">
-                { for caption.map(|it| render_player(&props.session, it)) }
-                {
-                    for quorum.map(|gauge| {
-                        render_gauge(
-                        gauge,
-                        props.needs_gauge,
-                        render_why_button(&props.session, question, "why-cluster", true),
-                        )
-                    })
-                }
+                { render_if(player.is_some(), || player.iter().map(|it| render_player(&props.session, it)).collect()) }
+                { render_if(quorum.is_some(), || {
+                    let why = || render_why_button(&props.session, question.clone(), "why-cluster", true);
+                    quorum.into_iter().map(|gauge| render_gauge(gauge, why())).collect()
+                }) }
             </div>
         </div>
     }
 }
 
-fn render_gauge(gauge: Gauge, is_needed: bool, why: Html) -> Html {
+fn render_gauge(gauge: Gauge, why: Html) -> Html {
     let segment = |(index, state): (usize, &&'static str)| {
         html! { <i class={classes!(*state, (index + 1 == gauge.needed).then_some("threshold"))} /> }
     };
     html! {
         <div
-            class={classes!("gauge", gauge.level, (!is_needed).then_some("quiet"))}
+            class={classes!("gauge", gauge.level)}
             title={gauge.text.clone()}
             data-testid="quorum"
         >

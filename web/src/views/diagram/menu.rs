@@ -4,6 +4,7 @@ use super::choices::{Choice, offer};
 use crate::browser::dom::focus_diagram;
 use crate::browser::language::say;
 use crate::session::handle::{Request, SessionHandle};
+use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::size::drawing_scale;
 use draw::Entity;
 use gloo::events::{EventListener, EventListenerOptions};
@@ -11,8 +12,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-/// What the menu should not cover: a selector, the cost of each pixel, and the cost of the centre,
-/// where programs click.
+/// What the menu should not cover: a selector, the cost of each pixel, and the cost of its centre.
 const OBSTACLES: [(&str, f64, f64); 3] = [
     (".member, .has-menu", 0.3, 1e4),
     (".member-details, .client-box", 0.03, 0.0),
@@ -72,11 +72,13 @@ pub(super) fn Menu(props: &Props) -> Html {
             <button key={id} data-testid={format!("choose-{id}")} {onclick}>{ say(label) }</button>
         }
     };
+    let is_shown = use_extras().has(Extra::MemberMenu) || !is_member;
     let is_row = pane.0 < 480.0 || pane.1 < 260.0;
     html! {
         <div
             ref={node}
-            class={classes!("menu-items", "diagram-menu", is_row.then_some("row"), is_member.then_some("of-member"))}
+            class={classes!("menu-items", "diagram-menu", is_row.then_some("row"))}
+            hidden={!is_shown}
             role="group"
             aria-label={props.title.clone()}
             data-testid="diagram-menu"

@@ -50,7 +50,7 @@ impl PartialEq for Draw {
 #[component]
 pub(crate) fn ClusterDiagram(props: &Props) -> Html {
     let pane = use_node_ref();
-    // A hidden diagram keeps its last size, because programs read its elements.
+    // It keeps its last size while another pane has the window.
     let size = use_mut_ref(|| (740.0, 400.0));
     let measured = use_drawing_size(&pane);
     if let (width @ 1.., height @ 1..) = measured {

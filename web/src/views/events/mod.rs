@@ -17,8 +17,6 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub(crate) session: SessionHandle,
     pub(crate) frame: Rc<Frame>,
-    /// Whether the tab is visible. Scrolling a hidden tab would force a needless layout.
-    pub(crate) is_visible: bool,
 }
 
 #[component]
@@ -32,15 +30,11 @@ pub(crate) fn Events(props: &Props) -> Html {
         move |()| follow_on_resize(list, end)
     });
     let newest = props.frame.log.last().map(|line| line.seq);
-    use_effect_with((newest, props.is_visible), {
+    use_effect_with(newest, {
         let list = list.clone();
-        move |(_, seen)| {
-            if *seen {
-                end.borrow_mut().scroll_to_end(&list);
-            }
-        }
+        move |_| end.borrow_mut().scroll_to_end(&list)
     });
-    let is_translated = props.is_visible && current_language() != draw::Language::ENGLISH;
+    let is_translated = current_language() != draw::Language::ENGLISH;
     let version = |state: &SessionState| [state.frame.log.last().map_or(0, |it| it.seq), 0];
     let schedule = Schedule { version, idle_interval_ticks: 1, ..Schedule::EVERY_MOMENT };
     let sentences = use_report(
@@ -61,7 +55,9 @@ pub(crate) fn Events(props: &Props) -> Html {
                 { render_code_spans(&say("Elections, commits and faults appear here. Try: `lab kill m1`")) }
             </p>
             <ol
-                ref={list} data-figure=""
+                ref={list}
+                class="event-log"
+                data-figure=""
                 {onscroll}
                 tabindex="0"
                 aria-label={say("Event log")}
@@ -97,6 +93,6 @@ fn render_line(line: &LogLine, sentence: Option<&Sentence>) -> Html {
     }
 }
 
-pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
-    html! { <Events {session} frame={state.diagram.stable_frame.clone()} is_visible={is_shown} /> }
+pub(crate) fn render(ViewContext { session, state, .. }: ViewContext<'_>) -> Html {
+    html! { <Events {session} frame={state.diagram.stable_frame.clone()} /> }
 }

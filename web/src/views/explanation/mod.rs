@@ -13,6 +13,7 @@ use crate::widgets::figure::StepPicture;
 use crate::widgets::player::{
     Autoplay, Command, Listing, Player, Position, STEP_MS, use_player, use_step_scroller,
 };
+use crate::widgets::render_if;
 use crate::widgets::save_picture::render_picture_menu;
 use crate::widgets::text::render_code_spans;
 use draw::Step;
@@ -110,12 +111,9 @@ fn ExplanationPanes(props: &Props) -> Html {
     let autoplay = Autoplay { step_ms: STEP_MS, count };
     let player = use_player("explanation", Position::among(&steps, Some(at)), autoplay, show);
     let commands = [Command::Back, Command::Next, Command::PlayOrPause, Command::Close];
-    let own_commands = if is_guided { &commands[2..] } else { &commands[..] };
-    let mut buttons = Vec::from_iter(own_commands.iter().map(|it| player.button(*it).render()));
+    let mut buttons = Vec::from_iter(commands.iter().map(|it| player.button(*it).render()));
     buttons.insert(buttons.len() - 1, render_picture_menu("explanation"));
 
-    let controls_class =
-        if is_guided { "explanation-controls bar quiet" } else { "explanation-controls" };
     let pane = use_node_ref();
     let list = use_step_scroller(Some(at));
     use_focus(&pane, is_guided);
@@ -167,11 +165,8 @@ fn ExplanationPanes(props: &Props) -> Html {
                         />
                     }
                 </div>
-                // The lesson's verdict follows, so the summary is only for screen readers and programs.
-                if is_guided {
-                    <div class="unseen" hidden={at + 1 < count}>{ render_outcome(&explanation) }</div>
-                }
-                { player.render(controls_class, &buttons) }
+                // In a walkthrough, the guide has the buttons.
+                { render_if(!is_guided, || player.render("explanation-controls", &buttons)) }
             </section>
             <section class="pane explanation-steps" aria-label={say("Steps")}>
                 <h2 data-testid="explanation-question">

@@ -7,7 +7,6 @@ use yew::prelude::*;
 
 pub(crate) fn render(context: ViewContext<'_>) -> Html {
     match MODULE.get() {
-        _ if !context.is_shown => html! { <span hidden=true /> },
         Some(module) => (module.render)(context),
         None => html! { <Download session={context.session} /> },
     }

@@ -5,6 +5,7 @@ use crate::browser::language::{current_language, fill};
 use crate::session::handle::SessionHandle;
 use crate::session::state::Replies;
 use crate::session::why_button::render_why_button;
+use crate::widgets::extras::{Extra, use_extras};
 use draw::kubernetes::{Headline, Tone};
 use frame::Frame;
 use std::rc::Rc;
@@ -24,6 +25,7 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn KubernetesHeadline(props: &Props) -> Html {
+    let has_detail = use_extras().has(Extra::Details);
     let headline = match use_model(&props.replies, &props.frame) {
         Some(model) if !props.is_setting_up => model.headline.clone(),
         _ => Headline { text: fill("Setting up the cluster\u{2026}", &[]), ..Headline::default() },
@@ -48,7 +50,7 @@ pub(crate) fn KubernetesHeadline(props: &Props) -> Html {
                 { headline.text }
                 { for is_broken.then(|| render_why_button(&props.session, question, "why-kubernetes", true)) }
             </p>
-            <p class="headline-detail">{ headline.detail }</p>
+            <p class={if has_detail { "headline-detail" } else { "unseen" }}>{ headline.detail }</p>
         </div>
     }
 }

@@ -8,7 +8,11 @@ use crate::session::poll::{Schedule, use_report};
 use crate::session::query::AllFacts;
 use crate::session::why_button::render_why_button;
 use crate::widgets::ByIdentity;
+use crate::widgets::extras::render_tools;
+use crate::widgets::extras::use_extras;
+use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::player::{Button, Command, Listing, Player, Position};
+use crate::widgets::render_if;
 use crate::widgets::shapes::render_shapes;
 use draw::Headline;
 use draw::members::{
@@ -57,13 +61,12 @@ struct ClustersProps {
     epoch: u64,
     input_us: Micros,
     has_kubeadm: bool,
-    is_shown: bool,
     is_guided: bool,
     offers_explanations: bool,
 }
 
 pub(crate) fn render(
-    ViewContext { session, state, is_shown, offers_explanations, is_guided }: ViewContext<'_>,
+    ViewContext { session, state, offers_explanations, is_guided }: ViewContext<'_>,
 ) -> Html {
     let props = ClustersProps {
         frame: ByIdentity(state.frame.clone()),
@@ -74,7 +77,6 @@ pub(crate) fn render(
         input_us: state.branches.applied_inputs().last().map_or(0, |it| it.time_us),
         has_kubeadm: state.params.options.kubernetes,
         session,
-        is_shown,
         is_guided,
         offers_explanations,
     };
@@ -84,7 +86,7 @@ pub(crate) fn render(
 #[component]
 fn Clusters(props: &ClustersProps) -> Html {
     let ClustersProps { session, frame, report, language, epoch, .. } = props;
-    let polled = use_report(session, *epoch, FACTS_SCHEDULE, props.is_shown.then_some(AllFacts));
+    let polled = use_report(session, *epoch, FACTS_SCHEDULE, Some(AllFacts));
     let none = Facts::default();
     let facts = polled.report.as_deref().filter(|_| polled.is_current).unwrap_or(&none);
     let clusters = memberships(frame, report, facts, props.has_kubeadm, language);
@@ -164,27 +166,32 @@ fn MembershipView(props: &Props) -> Html {
     let seats = &cluster.seats;
     let (up, needed) = copies.map_or((seats.up, seats.needed), |it| (it.count, it.needed));
     let missing = needed.saturating_sub(up);
+    let extras = use_extras();
     html! {
         <div
             data-crowded={(cluster.voters.len() + cluster.learners.len() > 4).to_string()}
             data-following={step.is_some().to_string()}
         >
-            <div class={classes!("membership-head", (*is_bad && step.is_none()).then_some("bad"))}>
-                <h2 aria-live={step.map(|_| "polite")} data-testid="membership-headline">
-                    { title }
-                </h2>
-                <span>
-                    if let Some(label) = position.replay_label() {
-                        <span class="chip accent">{ label }</span>
-                    } else {
-                        { for (missing > 0).then(|| render_why_button(session, Question::Leader, "why-quorum", true)) }
-                        <span class={classes!("chip", level)}>
-                            { fill("Quorum: {0}", &[&seats.describe(&current_language())]) }
-                        </span>
-                    }
-                </span>
-                <p>{ detail }</p>
-            </div>
+            { render_extra(Extra::Frame, html! {
+                <div class={classes!("membership-head", (*is_bad && step.is_none()).then_some("bad"))}>
+                    <h2 aria-live={step.map(|_| "polite")} data-testid="membership-headline">
+                        { title }
+                    </h2>
+                    <span>
+                        if let Some(label) = position.replay_label() {
+                            <span class="chip accent">{ label }</span>
+                        } else {
+                            { render_if(missing > 0, || {
+                                render_why_button(session, Question::Leader, "why-quorum", true)
+                            }) }
+                            <span class={classes!("chip", level)} hidden={*is_bad && !extras.has(Extra::Details)}>
+                                { fill("Quorum: {0}", &[&seats.describe(&current_language())]) }
+                            </span>
+                        }
+                    </span>
+                    { render_extra(Extra::Details, html! { <p>{ detail }</p> }) }
+                </div>
+            }) }
             <div class="member-groups" data-figure="">
                 <div class="member-group voters" data-testid="voters">
                     <h3>
@@ -199,6 +206,7 @@ fn MembershipView(props: &Props) -> Html {
                 </div>
                 <div
                     class="member-group learners"
+                    hidden={learner_cards.is_empty() && !extras.has(Extra::Frame)}
                     data-empty={learner_cards.is_empty().to_string()}
                 >
                     <h3>{ say("Learners") }</h3>
@@ -215,10 +223,10 @@ fn MembershipView(props: &Props) -> Html {
                         </div>
                     }
                 </div>
-                { view.render_preview() }
+                { render_extra(Extra::Frame, view.render_preview()) }
             </div>
-            { view.render_journey() }
-            { render_forecasts(props) }
+            { render_tools(&[], view.render_journey()) }
+            { render_extra(Extra::Details, render_forecasts(props)) }
         </div>
     }
 }
@@ -358,9 +366,11 @@ impl View<'_> {
                         })
                     }
                 </span>
-                <div class="member-actions">
-                    { for actions.map(|it| self.render_action(it, say(it.change.labels()[0]), "member-action")) }
-                </div>
+                { render_extra(Extra::Frame, html! {
+                    <div class="member-actions">
+                        { for actions.map(|it| self.render_action(it, say(it.change.labels()[0]), "member-action")) }
+                    </div>
+                }) }
             </div>
         }
     }
@@ -373,7 +383,7 @@ impl View<'_> {
             ..=SHORT_NAME_BYTES => it.name.clone(),
             _ => draw::initials(&it.name),
         });
-        html! {
+        let ghost = html! {
             <div
                 class="member-ghost"
                 data-shown={forecast.is_some().to_string()}
@@ -381,7 +391,8 @@ impl View<'_> {
             >
                 <span><b translate="no">{ name }</b>{ text }</span>
             </div>
-        }
+        };
+        render_extra(Extra::Frame, ghost)
     }
 
     /// Previews the pointed action, or else the journey's next step.
@@ -489,7 +500,7 @@ impl View<'_> {
             "change-controls"
         };
         html! {
-            <div class="journey bar quiet" data-testid="journey">
+            <div class="journey" data-testid="journey">
                 <b hidden={cluster.journey.steps.is_empty()}>{ &cluster.journey.title }</b>
                 <ol>{ for cluster.journey.steps.iter().map(step) }</ol>
                 <div>

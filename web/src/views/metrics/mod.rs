@@ -7,6 +7,7 @@ use super::ViewContext;
 use crate::browser::language::say;
 use crate::session::handle::SessionHandle;
 use crate::session::poll::{Schedule, use_report};
+use crate::widgets::extras::render_tools;
 use alerts::{render_alert_list, render_alert_toggle};
 use chart::ChartView;
 use draw::metrics::{Chart, colour_class};
@@ -20,7 +21,6 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub(crate) session: SessionHandle,
     pub(crate) epoch: u64,
-    pub(crate) is_shown: bool,
     pub(crate) has_machines: bool,
 }
 
@@ -30,12 +30,9 @@ pub(crate) fn MetricsTab(props: &Props) -> Html {
     let lists_all = use_state(|| false);
     // The chart under the pointer or with the focus, and the second that all charts mark.
     let cursor = use_state_eq(|| None::<(Chart, u64)>);
-    let query = props.is_shown.then_some(*range);
+    let query = Some(*range);
     let polled = use_report(&props.session, props.epoch, Schedule::EVERY_MOMENT, query);
     let metrics = polled.report.unwrap_or_default();
-    if !props.is_shown {
-        return Html::default();
-    }
     let rows = draw::metrics::alerts::rows(&metrics, &crate::browser::language::current_language());
     let on_toggle = {
         let lists_all = lists_all.clone();
@@ -53,22 +50,22 @@ pub(crate) fn MetricsTab(props: &Props) -> Html {
     };
     html! {
         <div
-            class="metrics-tab bar"
+            class="metrics-tab"
             data-testid="metrics"
             data-machines={props.has_machines.to_string()}
             data-end-s={metrics.end_s.to_string()}
         >
             <div class="metrics-head">
-                <div class="metrics-bar quiet">
-                    { render_alert_toggle(&rows, *lists_all, on_toggle) }
-                    <ul class="metrics-legend" translate="no">
+                <div class="metrics-bar">
+                    { render_tools(&[], render_alert_toggle(&rows, *lists_all, on_toggle)) }
+                    <ul class="metrics-legend" translate="no" data-figure="">
                         {
                             for metrics.members.iter().enumerate().map(|(index, it)| {
                                 html! { <li class={colour_class(index)}>{ &it.name }</li> }
                             })
                         }
                     </ul>
-                    { render_range_select(&range) }
+                    { render_tools(&[], render_range_select(&range)) }
                 </div>
                 { render_alert_list(&rows, *lists_all) }
             </div>
@@ -113,12 +110,12 @@ fn render_range_select(range: &UseStateHandle<TimeRange>) -> Html {
     }
 }
 
-pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
+pub(crate) fn render(ViewContext { session, state, .. }: ViewContext<'_>) -> Html {
     html! {
         <MetricsTab
             epoch={session.epoch()}
             {session}
-            {is_shown}
+
             has_machines={state.has_machines()}
         />
     }

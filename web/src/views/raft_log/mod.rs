@@ -3,6 +3,7 @@
 use super::ViewContext;
 use crate::browser::language::{fill, say};
 use crate::session::handle::{Request, SessionHandle};
+use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::log_grid::{Clicks, LogGridView};
 use crate::widgets::size::use_drawing_size;
 use crate::widgets::text::render_code_spans;
@@ -21,9 +22,9 @@ pub(crate) struct Props {
     pub(crate) highlights: Rc<Highlights>,
 }
 
-pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
+pub(crate) fn render(ViewContext { session, state, .. }: ViewContext<'_>) -> Html {
     // During a replay the tab shows the same moment as the diagram.
-    let (frame, highlights) = match state.diagram.replays.highlights().filter(|_| is_shown) {
+    let (frame, highlights) = match state.diagram.replays.highlights() {
         Some(highlights) => (state.diagram_frame(), highlights),
         None => (state.diagram.stable_frame.clone(), Rc::default()),
     };
@@ -34,6 +35,7 @@ pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'
 pub(crate) fn RaftLogTab(props: &Props) -> Html {
     let node = use_node_ref();
     let (width, _) = use_drawing_size(&node);
+    let explains = use_extras().has(Extra::Why);
     let mut clusters = draw::clusters(&props.frame);
     clusters.retain(|it| it.members.iter().any(|member| member.last_index > 0));
 
@@ -50,7 +52,7 @@ pub(crate) fn RaftLogTab(props: &Props) -> Html {
     html! {
         <div
             ref={node}
-            class="raft-logs"
+            class={classes!("raft-logs", explains.then_some("explains"))}
             data-testid="logs"
             data-figure=""
             tabindex="0"

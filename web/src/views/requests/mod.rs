@@ -136,6 +136,6 @@ fn Loader(Props { session }: &Props) -> Html {
     }
 }
 
-pub(crate) fn render(ViewContext { session, is_shown, .. }: ViewContext<'_>) -> Html {
-    html! { if is_shown { <Loader {session} /> } }
+pub(crate) fn render(ViewContext { session, .. }: ViewContext<'_>) -> Html {
+    html! { <Loader {session} /> }
 }

@@ -144,7 +144,7 @@ impl Page {
         let (file, anchor) = url.split_at(url.find('#').unwrap_or(url.len()));
         let path = if file.is_empty() { from.into() } else { resolve(from, file) };
         let address = if let Some(id) = lesson_id(&path) {
-            Some(format!("../?lesson={id}&view=simple"))
+            Some(format!("../?lesson={id}"))
         } else if path.ends_with(".md") {
             Some(page_name(&path) + anchor)
         } else if let Some(name) = path.strip_prefix(EXAMPLES) {

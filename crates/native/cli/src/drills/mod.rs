@@ -52,7 +52,10 @@ pub(crate) fn command() -> Command {
     let practise = args::command("try", "Do one drill or a set at a prompt, or list the drills")
         .arg(ids.help("The drill to do; without exactly one, the drills are listed"))
         .arg(flag("set", "Do five drills, and end with a summary").conflicts_with("ids"))
-        .arg(args::profile_option("etcd release, if the drill works in it").default_value("3.4"))
+        .arg(
+            args::profile_option("etcd release, if the drill works in it")
+                .default_value(frame::DEFAULT_PROFILE),
+        )
         .arg(
             args::number_option("seed", "Selects the keys and values in the task")
                 .default_value("1"),

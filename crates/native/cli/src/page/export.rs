@@ -25,16 +25,17 @@ OUT must be new, empty or an earlier export. Copy it to any static host, under a
 Your own lessons are run first. If one of their solutions fails, nothing is written.
 
 Examples:
-  etcd-lab export site --view simple
+  etcd-lab export site
   etcd-lab export site --lessons my-lessons
   etcd-lab export site --add-lessons my-lessons";
 
 pub(crate) fn command() -> Command {
     let out = Arg::new("out").value_name("OUT").value_hint(ValueHint::DirPath);
-    let view = Arg::new("view").long("view").value_name("VIEW").value_parser(["simple", "full"]);
+    // It names the only view that the page has.
+    let view = Arg::new("view").long("view").value_parser(["simple"]).hide(true);
     args::command("export", "Write the lab's page as a static site")
         .arg(out.required(true).help("Directory to write"))
-        .arg(view.help("The view for visitors who have not chosen one [default: full]"))
+        .arg(view)
         .args(super::options())
         .after_help(EXAMPLES)
 }
@@ -56,9 +57,6 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
             return Ok(1);
         }
         page = changed;
-    }
-    if let Some(view) = args::optional_text(matches, "view") {
-        page.set_root_attribute("data-default-view", view)?;
     }
     page.insert("LICENSE", LICENCE);
     page.0.remove(FILE_LIST);

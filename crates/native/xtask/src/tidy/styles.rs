@@ -1,5 +1,6 @@
-//! Rules for the page's style sheets: media queries use the shared breakpoints, no view selects its
-//! ancestors with `:has()`, and no selector makes the browser restyle whole subtrees in every frame.
+//! Rules for the page's style sheets: each styles only its own component and selects no test id, media
+//! queries use the shared breakpoints, and no selector makes the browser restyle whole subtrees in every
+//! frame.
 
 use super::Source;
 
@@ -8,8 +9,19 @@ const WIDTHS: [u32; 6] = [359, 559, 820, 1100, 1340, 1599];
 /// The breakpoints in pixels, as `max-height` values.
 const HEIGHTS: [u32; 5] = [359, 520, 599, 700, 860];
 
-/// The elements and classes around a view.
-const ANCESTORS: [&str; 6] = ["body", "main", "dialog", ".page", ".pane", ".cluster"];
+/// The sheets of the page as a whole: its panes, its slides, and what surrounds it.
+const PAGE_SHEETS: [&str; 4] = [
+    "web/src/app/layout.css",
+    "web/src/app/presenting/presenting.css",
+    "web/src/app/slides/slides.css",
+    "web/styles/",
+];
+/// The elements that only those may name.
+const PAGE: [&str; 5] = ["html", "body", "#app", ".page", "main"];
+/// The attributes of the root element.
+const SURROUNDINGS: [&str; 3] = ["[data-embed", "[data-missing", "[data-attached"];
+/// The elements around a view, which only the app's sheets may name.
+const STAGE: [&str; 4] = [".cluster", ".stage-body", ".stage-head", ".tab-bar"];
 
 /// Findings about one style sheet of the page.
 pub fn findings(source: &Source) -> Vec<String> {
@@ -30,13 +42,10 @@ pub fn findings(source: &Source) -> Vec<String> {
             ));
         }
     }
-    if path.starts_with("web/src/views/") {
-        for (at, _) in text.match_indices(":has(").filter(|(at, _)| is_ancestor(&text[..*at])) {
-            found.push(format!(
-                "{path}:{}: a view must not style its ancestors; move the rule to web/src/app",
-                line(at)
-            ));
-        }
+    for (at, selector) in selectors(text) {
+        found.extend(
+            find_fault(path, selector).map(|fault| format!("{path}:{}: {fault}", line(at))),
+        );
     }
     for at in find_unnamed_subjects(text) {
         found.push(format!(
@@ -46,6 +55,43 @@ pub fn findings(source: &Source) -> Vec<String> {
         ));
     }
     found
+}
+
+/// The selector of each rule, with the offset of its end.
+fn selectors(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    let head = |(at, _): (usize, &str)| {
+        let before = text[..at].rsplit("*/").next().unwrap_or_default();
+        (at, before.rsplit(['{', '}', ';']).next().unwrap_or_default().trim())
+    };
+    text.match_indices('{').map(head).filter(|it| !it.1.starts_with('@'))
+}
+
+fn find_fault(path: &str, selector: &str) -> Option<&'static str> {
+    let styles_page = PAGE_SHEETS.iter().any(|it| path.starts_with(it));
+    let reaches_up =
+        names_any(selector, &PAGE) || SURROUNDINGS.iter().any(|it| selector.contains(it));
+    let has_ancestor_with_has = selector.match_indices(":has(").any(|(at, _)| {
+        let compound = selector[..at].rsplit([' ', '\n', '>']).next().unwrap_or_default();
+        names_any(compound, &[".page", "main", ".pane", ".cluster", ".console"])
+    });
+
+    if selector.contains("data-testid") {
+        Some("a style sheet must not select a test id; give the element a class")
+    } else if has_ancestor_with_has && !path.starts_with("web/styles/") {
+        Some("no :has() on the page or a pane; let Rust give it a class")
+    } else if reaches_up && !styles_page {
+        Some("a style sheet must not reach up to the page; give its own component a class")
+    } else if names_any(selector, &STAGE) && !path.starts_with("web/src/app/") && !styles_page {
+        Some("a view must not name its ancestors; move the rule to web/src/app/stage.css")
+    } else {
+        None
+    }
+}
+
+/// Whether a selector has one of these tags, ids or classes.
+fn names_any(selector: &str, names: &[&str]) -> bool {
+    let spaced = selector.replace('.', " .");
+    spaced.split([' ', '\n', '[', ':', '(', ')', ',', '>']).any(|part| names.contains(&part))
 }
 
 /// The ends of the selectors that depend on a `:has()` or a sibling, and whose subject can be any element.
@@ -119,13 +165,6 @@ fn is_allowed(feature: &str) -> bool {
     }
 }
 
-/// Whether the compound selector at the end of `before` names one of [`ANCESTORS`].
-fn is_ancestor(before: &str) -> bool {
-    let compound = before.rsplit([' ', '\n', '>']).next().unwrap_or_default();
-    let spaced = compound.replace('.', " .");
-    spaced.split([' ', '[', ':', '(', ')']).any(|part| ANCESTORS.contains(&part))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -165,16 +204,20 @@ mod tests {
     }
 
     #[test]
-    fn a_view_does_not_select_its_ancestors() {
+    fn a_sheet_styles_only_its_own_component() {
+        // The findings in a view's sheet, in one of the app, and in the page's own.
         for (text, expected) in [
-            ("dialog:has(.keys) {}", 1),
-            (".pane.console:has(> .keys) {}", 1),
-            (".page[data-view=\"simple\"]:not(:has(.keys)) {}", 1),
-            (".page .keys:has(.row) {}", 0),
-            (".pane-buttons:has(a), .keys-body:has(a) {}", 0),
+            ("a[data-testid=b] {}", [1, 1, 1]),
+            (".pane.console:has(> .keys) {}", [1, 1, 1]),
+            (".page[data-slide]:not(:has(.keys)) {}", [1, 1, 1]),
+            ("@media print { .page .keys:has(.row) {} }", [1, 1, 0]),
+            (".a { gap: 0; #app & .b {} }", [1, 1, 0]),
+            ("[data-embed] .keys {}", [1, 1, 0]),
+            (".cluster .keys {}", [1, 0, 0]),
+            ("/* main */ .pane-buttons:has(a), .keys-body:has(a), .lock.body {}", [0, 0, 0]),
         ] {
-            assert_eq!(count("web/src/views/a.css", text), expected, "{text}");
-            assert_eq!(count("web/src/app/a.css", text), 0, "{text}");
+            let sheets = ["web/src/views/a.css", "web/src/app/a.css", "web/src/app/layout.css"];
+            assert_eq!(sheets.map(|it| count(it, text)), expected, "{text}");
         }
     }
 }

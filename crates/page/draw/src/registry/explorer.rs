@@ -127,8 +127,6 @@ pub struct Explorer {
     marks: BTreeMap<Vec<u8>, WriteKind>,
     first_mark: Option<Node>,
     columns: Vec<Column>,
-    /// Increases when keys come or go, but not when they are written.
-    pub names_version: u64,
     /// Increases with every change.
     pub version: u64,
     /// Increases when the treemap's contents change.
@@ -153,9 +151,6 @@ impl Explorer {
             let own = entries.iter().filter(|entry| is_match(entry, &self.filter));
             matches.replace_range(from, to, own.cloned().collect());
         }
-        let is_own = |it: &&Entry| (from..to).contains(&&*it.key);
-        let old = self.all.entries_from(from).iter().take_while(is_own);
-        self.names_version += u64::from(old.map(|it| &it.key).ne(entries.iter().map(|it| &it.key)));
         self.all.replace_range(from, to, entries);
         self.columns.clear();
         self.map_version += 1;
@@ -166,7 +161,7 @@ impl Explorer {
         (self.all, self.has_all_keys) = (KeyIndex::new(entries), true);
         self.apply_filter();
         self.map_version += 1;
-        self.names_version += 1;
+
         self.refresh();
     }
 

@@ -98,10 +98,6 @@ impl KeyIndex {
         start..start + self.entries[start..].partition_point(|it| it.key.starts_with(prefix))
     }
 
-    pub(super) fn entries_from(&self, key: &[u8]) -> &[Entry] {
-        &self.entries[self.position(key)..]
-    }
-
     /// The keys with this prefix.
     pub fn entries_with_prefix(&self, prefix: &[u8]) -> &[Entry] {
         &self.entries[self.prefix_range(prefix)]

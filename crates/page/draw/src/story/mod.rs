@@ -117,7 +117,7 @@ const STORE_BLUE: (u64, &str) = (3_000, "etcdctl put colour blue");
 static SINGLE: Run = Run {
     subject: Subject::Values,
     members: 1,
-    profile: "3.4",
+    profile: "3.7",
     lines: &[
         STORE_BLUE,
         (4_300, "lab kill m1"),
@@ -143,7 +143,7 @@ static FAILOVER: Run = Run {
 static HICCUP: Run = Run {
     subject: Subject::Values,
     members: 3,
-    profile: "3.4",
+    profile: "3.7",
     lines: &[STORE_BLUE, (3_250, "lab cut m1|m2,m3"), (3_950, "lab heal")],
 };
 
@@ -164,7 +164,7 @@ static PARTITION: Run = Run {
 static FIVE: Run = Run {
     subject: Subject::Values,
     members: 5,
-    profile: "3.4",
+    profile: "3.7",
     lines: &[
         STORE_BLUE,
         (4_000, "lab kill m3"),

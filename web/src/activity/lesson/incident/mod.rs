@@ -66,10 +66,10 @@ pub(crate) fn render_incident(
             data-step={step.id.clone()}
             data-passed={is_over.to_string()}
         >
-            <div class="lesson-head">
-                <div class="breadcrumb bar">
+            <div class="lesson-head" hidden={props.is_compact()}>
+                <div class="breadcrumb">
                     { render_back_button(page, &crate::browser::language::current_code(), &say("Incidents")) }
-                    <span class="place quiet">{ fill("Seed {0}", &[&seed]) }</span>
+                    <span class="place" hidden={!is_over}>{ fill("Seed {0}", &[&seed]) }</span>
                 </div>
             </div>
             { render_status(props, run) }
@@ -83,7 +83,13 @@ pub(crate) fn render_incident(
                     { content }
                 </div>
             </div>
-            <div class="lesson-actions" data-end={is_over.to_string()}>{ actions }</div>
+            <div
+                class="lesson-actions"
+                hidden={!is_over && props.is_compact()}
+                data-end={is_over.to_string()}
+            >
+                { actions }
+            </div>
         </div>
     }
 }
@@ -92,6 +98,7 @@ fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) ->
     let page = &props.page;
     let lang = &AttrValue::from(lesson.language.clone());
     let impact = Impact::from_observed(&run.observed);
+    let met = run.goals.iter().filter(|it| it.met).count();
     let (class, health) = match impact.stable_s {
         0 => ("chip bad", fill("Writes are failing", &[])),
         stable_s => {
@@ -117,7 +124,10 @@ fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) ->
             <div class="task" data-testid="lesson-text">
                 { render_blocks(page, lang, &step.text) }
             </div>
-            { render_goals(props, lang, step, run, false) }
+            <details class="incident-goals">
+                <summary>{ fill("Resolved: {0} of {1} conditions", &[&met, &run.goals.len()]) }</summary>
+                { render_goals(props, lang, step, run, false) }
+            </details>
             { render_condition(&props.page, lang, &props.learning.visible_conditions(run)) }
             <p class="hint" role="status" hidden={!run.is_skipped}>
                 { say("Running the solution\u{2026}") }
@@ -138,15 +148,17 @@ fn render_actions(props: &Props, step: &LessonStep, run: &Run) -> Html {
         <>
             <button
                 key="hint"
+                class="hint-button"
                 disabled={hints == 0 || is_busy}
                 data-testid="lesson-hint"
                 onclick={page.callback(LessonEvent::Hint)}
             >
-                { fill("Hint ({0})", &[&hints]) }
+                { say("Hint") }
             </button>
             { render_reset_button(page, say("Start again")) }
             <button
                 key="skip"
+                class="borderless"
                 title={say("Run the solution and read the debrief")}
                 disabled={is_busy}
                 data-testid="lesson-skip"

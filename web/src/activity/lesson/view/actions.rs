@@ -5,7 +5,7 @@ use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::lesson::screen::Lead;
 use crate::activity::lesson::sequence::Onward;
 use crate::activity::lesson::update::LessonEvent;
-use crate::activity::lesson::{Phase, Run, timed};
+use crate::activity::lesson::{Phase, Run};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::browser::language::{fill, say};
@@ -15,6 +15,7 @@ use crate::session::replay::ReplayEvent;
 use crate::views::diagram::choices::process_action_texts;
 use crate::widgets::icons::Icon;
 use crate::widgets::player::{Button, Command, Listing, Player, Position};
+use crate::widgets::render_if;
 use frame::{Action, Lesson, LessonStep};
 use yew::prelude::*;
 
@@ -26,13 +27,14 @@ pub(super) fn render_step_actions(
 ) -> Html {
     let Props { page, onward, .. } = props;
     if *onward == Onward::Task {
-        return html! { <><>{ render_help(props, step, run) }</>{ render_lead(props, step, run) }</> };
+        let help = render_if(!props.is_compact(), || render_help(props, step, run));
+        return html! { <><>{ help }</>{ render_lead(props, step, run) }</> };
     }
     html! {
         <>
             { render_player(props, onward_label(props.walkthrough.as_ref(), *onward, lesson, run)) }
-            { render_skip(page, "lesson", *onward) }
-            { render_reset_button(page, say("Reset step")) }
+
+            { render_if(!props.is_compact(), || render_reset_button(page, say("Reset step"))) }
         </>
     }
 }
@@ -89,10 +91,10 @@ pub(super) fn onward_label(
 }
 
 /// The primary button. It is one element for all its effects, so that it keeps the focus and loses no
-/// click. `place` is the prefix of its test id.
+/// click. Its test id is `OWNER-next`, and its label's is `PLACE-EFFECT`.
 pub(super) fn render_onward(
     page: &ActivityHandle,
-    place: &str,
+    [owner, place]: [&str; 2],
     onward: Onward,
     label: AttrValue,
 ) -> Html {
@@ -107,30 +109,13 @@ pub(super) fn render_onward(
     html! {
         <button
             key="onward"
-            class="primary wide lesson-onward"
+            class={classes!("primary", "wide", "lesson-onward", format!("to-{name}"))}
             title={say("From the terminal: Esc, then n")}
             data-command={(onward == Onward::Advance).then_some("next")}
-            data-testid={format!("{place}-{name}")}
+            data-testid={format!("{owner}-next")}
             onclick={page.callback(onward.event())}
         >
-            { label }
-        </button>
-    }
-}
-
-/// Programs expect `lesson-next` to go on at once, so until the primary button does, this has its id.
-pub(super) fn render_skip(page: &ActivityHandle, place: &str, onward: Onward) -> Html {
-    if matches!(onward, Onward::NextStep | Onward::Return) {
-        return html! { <span key="skip" hidden=true /> };
-    }
-    html! {
-        <button
-            key="next"
-            class="borderless"
-            data-testid={format!("{place}-next")}
-            onclick={page.callback(LessonEvent::NextStep)}
-        >
-            { say("Skip") }
+            <span data-testid={(place != owner || name != "next").then(|| format!("{place}-{name}"))}>{ label }</span>
         </button>
     }
 }
@@ -144,7 +129,7 @@ fn player(props: &Props, walkthrough: &Walkthrough, name: &'static str) -> Playe
     Player::new(name, position, on_command)
 }
 
-/// The primary button. In a walkthrough it has the test id of the view's Next, with Back beside it.
+/// The primary button. In a walkthrough it has Back beside it.
 fn render_player(props: &Props, label: AttrValue) -> Html {
     let walkthrough = props.walkthrough.as_ref();
     let place =
@@ -156,7 +141,7 @@ fn render_player(props: &Props, label: AttrValue) -> Html {
     html! {
         <div key="player" class="player wide" data-started={walkthrough.is_some().to_string()}>
             { back.map_or_else(|| html! { <button hidden=true /> }, Button::render) }
-            { render_onward(&props.page, place, props.onward, label) }
+            { render_onward(&props.page, ["lesson", place], props.onward, label) }
         </div>
     }
 }
@@ -233,7 +218,7 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
         html! {
             <button
                     key={testid}
-                    class={(testid != "lesson-hint").then_some("borderless")}
+                    class={if testid == "lesson-hint" { "hint-button" } else { "borderless" }}
                     {title}
                 {disabled}
                 data-testid={testid}
@@ -249,17 +234,24 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
     }
     let is_busy = is_copy || run.phase != Phase::Open || run.is_playing() || run.is_skipped;
     let hints = step.hints.len().saturating_sub(run.hints);
-    let is_demonstration = props.learning.lesson.as_deref().is_some_and(timed::is_timed);
-    let first = if !is_demonstration || !step.hints.is_empty() {
+    let is_assigned = props.learning.assigned_item().is_some();
+    let is_presentable = props.learning.is_demonstration() && !is_assigned;
+    let first = if !is_presentable && (!step.hints.is_empty() || !props.learning.is_demonstration())
+    {
         action(
-            fill("Hint ({0})", &[&hints]).into(),
+            say("Hint"),
             say("Show the next hint"),
             "lesson-hint",
             hints == 0 || run.phase != Phase::Open,
             LessonEvent::Hint,
         )
-    } else if props.learning.assigned_item().is_none() {
-        props.page.render_button(say("Present"), "primary", "lesson-present", PageRequest::Present)
+    } else if is_presentable {
+        props.page.render_button(
+            say("Present"),
+            "primary hint-button",
+            "lesson-present",
+            PageRequest::Present,
+        )
     } else {
         html! { <span key="no-hints" hidden=true /> }
     };

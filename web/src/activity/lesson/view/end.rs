@@ -9,6 +9,7 @@ use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{localised_card_text, timed};
 use crate::browser::language;
 use crate::browser::language::{fill, say};
+use crate::browser::site::Embed;
 use crate::widgets::text::render_translated;
 use frame::{Block, Chapter, Inline, Lesson, Question};
 use yew::prelude::*;
@@ -108,8 +109,11 @@ fn render_chapter(FinishedChapter { chapter, has_drills, path_titles }: &Finishe
     }
 }
 
-/// The button to the next lesson, or to the library if there is none.
+/// The button to the next lesson, or to the list if there is none.
 pub(crate) fn render_actions(props: &Props) -> Html {
+    if Embed::is_activity() {
+        return html! { <span hidden=true /> };
+    }
     // Until then it keeps away from the place of the button that has led here.
     let is_due = props.learning.is_quiz_answered();
     let class = if is_due { "primary wide" } else { "borderless skip-quiz" };

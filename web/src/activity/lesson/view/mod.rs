@@ -1,10 +1,10 @@
-//! The lesson pane: the position in the lesson, the current step and its buttons. While the library
-//! is open, the pane shows it instead and covers the other panes.
+//! The lesson pane: the position in the lesson, the current step and its buttons.
 
 mod actions;
 pub(crate) mod end;
 pub(crate) mod guidance;
 pub(crate) mod handout;
+mod menu;
 pub(crate) mod prose;
 pub(crate) mod question;
 mod recap;
@@ -19,11 +19,12 @@ use crate::activity::guide::setup::{SetupProgress, render_progress_bar};
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::learner::progress::StepOutcome;
 use crate::activity::workbench::layout::Pane;
-use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::{fill, say};
+use crate::browser::site::Embed;
 use crate::session::branches::Branches;
 use crate::session::diagram::Walkthrough;
 use crate::widgets::ByIdentity;
+use crate::widgets::render_if;
 use crate::widgets::reveal::use_reveal;
 use actions::render_step_actions;
 use draw::library::Category;
@@ -37,9 +38,7 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub(crate) page: ActivityHandle,
     pub(crate) learning: Rc<LearningState>,
-    /// The library, while it takes the pane's place.
-    pub(crate) library: Option<Html>,
-    /// A drill has the guide's place.
+    /// A drill has the guide's place, or a section covers the panes.
     pub(crate) is_covered: bool,
     /// The id of the lesson or task that owns the shown session.
     pub(crate) owner: String,
@@ -66,9 +65,16 @@ pub(crate) struct Props {
     pub(crate) replay: Option<(Vec<draw::Step<()>>, Option<usize>)>,
 }
 
+impl Props {
+    /// On a small screen, it is a card beside the stage or the terminal.
+    pub(crate) fn is_compact(&self) -> bool {
+        self.is_small && self.pane != Pane::Lesson
+    }
+}
+
 #[component]
 pub(crate) fn LessonPane(props: &Props) -> Html {
-    let Props { page, learning, library, .. } = props;
+    let Props { page, learning, .. } = props;
     let run = learning.run_to_read().unwrap_or_else(|| learning.run_to_render());
     let lesson = learning.lesson.as_ref().filter(|_| !learning.is_loading());
     // The last page needs the paths, to choose the next lesson, and the recap needs the drills.
@@ -87,9 +93,8 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
     let phase = StepPhase::of(&run, props.onward) as usize + 4 * usize::from(run.is_unfolded);
     let trigger = [run.hints, run.attempts.len() + watched, props.pane as usize + 3 * phase];
     let scroller = use_reveal(newest_part_selector(props, &run), trigger);
-    let is_hidden = library.is_none() && (!learning.open || props.is_covered);
+    let is_hidden = !learning.open || props.is_covered;
     let body = match lesson {
-        _ if library.is_some() => library.clone().unwrap_or_default(),
         _ if is_hidden => html! { <div key="closed" /> },
         Some(lesson) => match learning.category() {
             Category::Incidents => incident::render_incident(props, lesson, &run, &scroller),
@@ -104,13 +109,14 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
             }
         }
     };
-    let (class, label) = if library.is_some() {
-        ("library-pane", say("Library"))
-    } else {
-        ("pane lesson", say("Lesson"))
-    };
+    let class = classes!(
+        "pane",
+        "lesson",
+        props.is_compact().then_some("compact"),
+        props.is_presenting.then_some("presented"),
+    );
     html! {
-        <section {class} aria-label={label} hidden={is_hidden} data-testid="lesson">
+        <section {class} aria-label={say("Lesson")} hidden={is_hidden} data-testid="lesson">
             { body }
         </section>
     }
@@ -181,6 +187,9 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
         }
     };
     let phase = StepPhase::of(run, props.onward);
+    let is_end = step.is_none() || props.learning.reading.is_some();
+    // The terminal's own bar has the buttons then.
+    let is_above_terminal = props.is_small && props.pane == Pane::Console;
     html! {
         <div
             key="lesson"
@@ -190,7 +199,7 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
             data-passed={(run.phase == Phase::Passed).to_string()}
             data-phase={step.map(|_| phase.as_str())}
         >
-            { render_header(props, lesson, run) }
+            { render_if(!props.is_compact() && !props.is_presenting, || render_header(props, lesson, run)) }
             { render_status(props, run) }
             <div class="lesson-page">
                 <div
@@ -199,13 +208,14 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
                     ref={scroller}
                     tabindex="0"
                 >
-                    { render_recap(props, lesson, run) }
+                    { render_if(!props.is_compact(), || render_recap(props, lesson, run)) }
                     { content }
                 </div>
             </div>
             <div
                 class="lesson-actions"
-                data-end={(step.is_none() || props.learning.reading.is_some()).to_string()}
+                hidden={(props.is_presenting && step.is_some()) || (!is_end && is_above_terminal)}
+                data-end={is_end.to_string()}
             >
                 { actions }
             </div>
@@ -218,8 +228,8 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
     let error = if let Phase::Failed(text) = &run.phase { Some(text.clone()) } else { None };
     html! {
         <div class="lesson-status">
-            { render_progress_bar(props.setup) }
-            <p class="callout on-copy" role="status" hidden={props.learning.demo_run.is_none()}>
+            { render_progress_bar(props.setup.filter(|_| !props.is_compact())) }
+            <p class="callout on-copy" role="status" hidden={props.learning.demo_run.is_none() || props.is_compact()}>
                 <span>{ say("Show me ran on a copy of your cluster.") }</span>
                 { props.page.render_button(
                     say("Back to my cluster"),
@@ -254,12 +264,13 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
     }
 }
 
-/// The button that leaves the lesson for the library.
+/// The button that leaves the lesson for the section that lists it.
 pub(crate) fn render_back_button(page: &ActivityHandle, lang: &str, name: &str) -> Html {
     html! {
         <button
             class="borderless back"
-            title={say("Leave the lesson and show the library")}
+            title={say("Leave, and show the list")}
+            hidden={Embed::is_activity()}
             data-testid="lesson-leave"
             onclick={page.callback(PageRequest::LeaveLesson)}
         >
@@ -291,53 +302,21 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                 aria-current={(at == run.step_index).then_some("step")}
                 title={label.clone()}
             >
-                if at <= reached && at != run.step_index {
-                    <button
-                        class="quiet"
-                        aria-label={label}
-                        data-testid="lesson-mark"
-                        onclick={page.callback(LessonEvent::Read(at))}
-                    />
-                } else {
-                    <span class="unseen">{ label }</span>
-                }
+                <span class="unseen">{ label }</span>
             </li>
         }
     };
     html! {
         <div class="lesson-head">
-            <div class="breadcrumb bar">
+            <div class="breadcrumb">
                 { render_back_button(page, &lesson.language, &lesson.title) }
-                <details class="menu more quiet">
-                    <summary class="borderless" title={say("More")} aria-label={say("More")} />
-                    <div class="menu-items">
-                        { page.render_button(
-                            say("Restart lesson"),
-                            "",
-                            "lesson-reset",
-                            LessonEvent::ResetLesson,
-                        ) }
-                        if props.learning.allows_help() {
-                            <button data-testid="lesson-print" onclick={|_| print_page()}>
-                                { say("Print handout") }
-                            </button>
-                        }
-                        <button
-                            hidden={props.learning.assigned_item().is_some()}
-                            title={say("Plays the lesson from its start, and prints one page for each slide")}
-                            data-testid="lesson-slides"
-                            onclick={page.callback(PageEvent::Open(Dialog::Slides))}
-                        >
-                            { say("Print slides") }
-                        </button>
-                    </div>
-                </details>
                 <ol class="marks" aria-label={say("Steps")}>
                     { for lesson.steps.iter().enumerate().map(mark) }
                 </ol>
                 <span class="unseen" data-testid="lesson-place">
                     { format_step_position(lesson, run.step_index) }
                 </span>
+                { menu::render(props, lesson, run) }
             </div>
         </div>
     }

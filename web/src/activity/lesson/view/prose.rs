@@ -5,8 +5,6 @@ use crate::activity::lesson::update::LessonEvent;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::PageEvent;
-use crate::activity::workbench::terminal::TerminalEvent;
-use crate::browser::files::copy_or_select;
 use crate::browser::language::say;
 use crate::views::{Tab, View};
 use crate::widgets::text::render_command_line as whole_words;
@@ -118,7 +116,7 @@ fn render_table(
     }
 }
 
-/// A box with lines that can be run or copied.
+/// A box with lines that can be run.
 pub(super) fn render_command(page: &ActivityHandle, at: usize, lines: &[String]) -> Html {
     let text = lines.join("\n");
     let run = {
@@ -126,19 +124,8 @@ pub(super) fn render_command(page: &ActivityHandle, at: usize, lines: &[String])
         let lines = lines.to_vec();
         Callback::from(move |_: MouseEvent| page.send(LessonEvent::RunBlock(lines.clone())))
     };
-    let copy = {
-        let text = text.clone();
-        let page = page.clone();
-        Callback::from(move |event: MouseEvent| {
-            let button = event.target_unchecked_into::<web_sys::Element>();
-            let shown =
-                button.closest(".code-box").ok().flatten().and_then(|it| it.first_element_child());
-            let page = page.clone();
-            copy_or_select(&text, shown, &event, move |it| page.send(TerminalEvent::Announce(it)));
-        })
-    };
     html! {
-        <div key={at} class="code-box bar">
+        <div key={at} class="code-box">
             <pre translate="no" tabindex={(text.len() > LONG_COMMAND_BYTES).then_some("0")}>
                 { for lines.iter().map(|line| html! { <span>{ whole_words(line) }{ "\n" }</span> }) }
             </pre>
@@ -150,11 +137,7 @@ pub(super) fn render_command(page: &ActivityHandle, at: usize, lines: &[String])
             >
                 { say("Run") }
             </button>
-            <span class="separator quiet" aria-hidden="true">{ "\u{b7}" }</span>
-            <button class="link-like quiet" title={say("Copy it to the clipboard")} onclick={copy}>
-                { say("Copy") }
-            </button>
-        </div>
+            </div>
     }
 }
 

@@ -3,6 +3,7 @@
 use super::prose::{render_blocks, render_inlines, render_linked_blocks};
 use crate::activity::handle::ActivityHandle;
 use crate::browser::language::say;
+use crate::widgets::render_if;
 use frame::Question;
 use yew::prelude::*;
 
@@ -17,7 +18,7 @@ pub(crate) struct QuestionView<'a> {
     pub(crate) is_folded: bool,
     /// The correct option and the reason are shown.
     pub(crate) is_revealed: bool,
-    /// They wait for the picture of the outcome. Programs can already read the reason.
+    /// They wait for the picture of the outcome.
     pub(crate) is_withheld: bool,
     /// The choice can no longer be changed.
     pub(crate) is_locked: bool,
@@ -31,7 +32,8 @@ pub(crate) struct QuestionView<'a> {
 impl QuestionView<'_> {
     /// Renders the question and, once it is revealed, the correct option and the reason.
     pub(crate) fn render(&self, page: &ActivityHandle, lang: &AttrValue) -> Html {
-        let QuestionView { question, title, is_revealed, testid, .. } = self;
+        let QuestionView { question, title, testid, .. } = self;
+        let is_revealed = &(self.is_revealed && !self.is_withheld);
         let rebuttal = self.chosen.and_then(|it| question.rebuttal(it));
         html! {
             <>
@@ -43,13 +45,13 @@ impl QuestionView<'_> {
                     </ul>
                 </div>
                 <div
-                    class={if self.is_withheld { "unseen" } else { "why" }}
+                    class="why"
                     role="status"
                     tabindex="-1"
                     data-testid={format!("{testid}-why")}
                     hidden={!is_revealed}
                 >
-                    { self.verdict.clone() }
+                    { render_if(*is_revealed, || self.verdict.clone()) }
                     if let Some(reason) = rebuttal.filter(|_| *is_revealed) {
                         <p class="rebuttal" data-testid={format!("{testid}-rebuttal")}>
                             { render_inlines(lang, reason) }

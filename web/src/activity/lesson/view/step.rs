@@ -1,5 +1,5 @@
-//! A step in the lesson pane. Each phase shows only its own parts. The others stay in the document,
-//! where programs read them and the learner can unfold them.
+//! A step in the lesson pane. Each phase shows only its own parts, and the learner can unfold the
+//! others.
 
 use super::Props;
 use super::actions::{render_steps, render_watch_again};
@@ -24,7 +24,7 @@ use yew::prelude::*;
 const ATTEMPTS_UNTIL_ADVICE: usize = 4;
 
 /// The most words of a bet and its explanation. The screen has others in its header, buttons and view.
-const VERDICT_WORDS_MAX: usize = 80;
+const VERDICT_WORDS_MAX: usize = 76;
 /// A longer output scrolls in its box.
 const EVIDENCE_WORDS_MAX: usize = 24;
 
@@ -56,7 +56,10 @@ pub(super) fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run
         *phase == StepPhase::Read && step.prediction.is_some() && run.phase == Phase::Open;
     let is_over =
         *phase == StepPhase::Verdict || (*phase == StepPhase::Watch && props.walkthrough.is_some());
-    let notes = if props.learning.allows_help() { &step.notes[..] } else { &[] };
+    let has_notes = props.learning.allows_help()
+        && !(props.is_presenting || props.is_compact())
+        && (run.is_unfolded || (props.learning.is_demonstration() && *phase == StepPhase::Read));
+    let notes = if has_notes { &step.notes[..] } else { &[] };
     html! {
         <>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &step.title }</h2>
@@ -72,8 +75,8 @@ pub(super) fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run
             { render_hints(props, lang, step, run) }
             { view.render_explanation() }
             { view.render_folded() }
-            <details class="notes bar quiet" hidden={notes.is_empty()}>
-                <summary>{ say("Notes for the teacher") }</summary>
+            <details class="notes" hidden={notes.is_empty()} open={run.is_unfolded}>
+                <summary data-testid="speaker-notes">{ say("Speaker notes") }</summary>
                 { render_blocks(page, lang, notes) }
             </details>
         </>
@@ -242,15 +245,16 @@ impl StepView<'_> {
         // A presentation hides the heading, which would leave an empty box.
         let is_empty =
             props.is_presenting && step.after.is_empty() && props.learning.question(run).is_none();
-        // Screen readers and programs do not watch the replay, so they get the text at once.
-        let class = if is_shown && !is_empty { "after" } else { "unseen" };
+        if !is_passed || !is_shown || is_empty {
+            return html! { <span hidden=true /> };
+        }
 
         // The explanation may refer to the model solution, so show it to a learner who took another way.
         let unquoted = |line: &String| line.replace(['"', '\''], "");
         let was_entered =
             |line: &String| run.attempts.iter().any(|it| unquoted(it).contains(&unquoted(line)));
         let solution = timed::shown_solution(step);
-        let differs = is_passed && !run.attempts.is_empty() && !solution.iter().all(was_entered);
+        let differs = !run.attempts.is_empty() && !solution.iter().all(was_entered);
         let lines = by_hand(&solution).into_iter().filter(|_| differs);
 
         let bet_words = step.prediction.as_ref().map_or(0, |question| {
@@ -263,14 +267,14 @@ impl StepView<'_> {
         });
         let evidence_words =
             run.evidence.as_deref().map_or(0, count_code_words).min(EVIDENCE_WORDS_MAX);
-        let words_max = if self.is_whole || !is_shown {
+        let words_max = if self.is_whole {
             usize::MAX
         } else {
             VERDICT_WORDS_MAX.saturating_sub(bet_words + evidence_words)
         };
         let (first, rest) = split_to_fit(&step.after, words_max);
         html! {
-            <div {class} hidden={!is_passed} data-testid="lesson-after">
+            <div class="after" data-testid="lesson-after">
                 <h3 class={step.prediction.is_some().then_some("unseen")}>{ say("\u{2713} Step complete") }</h3>
                 { render_linked_blocks(&props.page, &self.lang, &first) }
                 if !rest.is_empty() {
@@ -279,10 +283,10 @@ impl StepView<'_> {
                         { render_linked_blocks(&props.page, &self.lang, &rest) }
                     </details>
                 }
-                if is_shown && props.learning.reading.is_none() {
+                if props.learning.reading.is_none() {
                     { render_watch_again(props, run) }
                 }
-                <details class="model-solution" hidden={!differs || !is_shown}>
+                <details class="model-solution" hidden={!differs}>
                     <summary>{ say("Model solution") }</summary>
                     <pre translate="no">
                         { for lines.map(|line| html! { <div>{ render_command_line(&line) }</div> }) }
@@ -300,7 +304,7 @@ impl StepView<'_> {
         let has_introduction = !split_task(&step.text, &step.solution).0.is_empty();
         let label = match phase {
             _ if run.is_unfolded => say("Show less"),
-            StepPhase::Verdict => say("Read the step again"),
+
             StepPhase::Do
                 if step.prediction.is_some() && run.predicted.is_none() && run.can_bet() =>
             {
@@ -315,9 +319,9 @@ impl StepView<'_> {
             _ => AttrValue::default(),
         };
         let is_hidden = (self.is_whole && !run.is_unfolded) || (bet.is_none() && label.is_empty());
-        let is_quiet = phase == StepPhase::Verdict && !run.is_unfolded;
+
         html! {
-            <p class={classes!("folded-step", "bar", is_quiet.then_some("quiet"))} hidden={is_hidden}>
+            <p class="folded-step" hidden={is_hidden}>
                 <span hidden={bet.is_none()} data-testid="lesson-bet">{ say("Your bet:") }{ " " }{ bet.clone() }</span>
                 <button
                     class="link-like"

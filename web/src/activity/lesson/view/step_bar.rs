@@ -1,6 +1,6 @@
 //! The terminal's bar on small screens: the current step and a hint, or else the button that leads on.
 
-use super::actions::{onward_label, render_onward, render_skip};
+use super::actions::{onward_label, render_onward};
 use super::format_step_position;
 use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::sequence::Onward;
@@ -9,7 +9,7 @@ use crate::activity::lesson::{LearningState, Phase};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::browser::dom::keep_focus;
-use crate::browser::language::{fill, say};
+use crate::browser::language::say;
 use draw::library::Category;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -59,8 +59,8 @@ pub(crate) fn StepBar(props: &Props) -> Html {
                 { format_step_position(lesson, run.step_index) }
             </button>
             if *onward != Onward::Task {
-                { render_onward(page, "onward", *onward, onward_label(None, *onward, lesson, &run)) }
-                { render_skip(page, "onward", *onward) }
+                { render_onward(page, ["onward"; 2], *onward, onward_label(None, *onward, lesson, &run)) }
+
             } else if learning.demo_run.is_none() && run.phase != Phase::Open {
                 { page.render_button(say("Reset step"), "", "onward-reset", LessonEvent::ResetStep) }
             } else {
@@ -70,7 +70,7 @@ pub(crate) fn StepBar(props: &Props) -> Html {
                     disabled={hints == 0 || run.phase != Phase::Open}
                     onclick={page.callback(LessonEvent::Hint)}
                 >
-                    { fill("Hint ({0})", &[&hints]) }
+                    { say("Hint") }
                 </button>
             }
         </div>

@@ -290,6 +290,7 @@ pub(super) fn Whiteboard(Props { page }: &Props) -> Html {
                         { say("Play from here") }
                     </button>
                     <button
+                        class="make-question"
                         disabled={error.is_some()}
                         data-testid="whiteboard-make"
                         onclick={set_side.reform(|_| Side::Questions)}

@@ -3,13 +3,14 @@
 use super::{Course, render_disclaimer};
 use crate::app::controller::handle::ControllerHandle;
 use crate::app::demonstration::drafts;
+use crate::app::library::view::render_head;
 use crate::app::share::links::{LINK_COURSE, course_fragment, lesson_url, render_length_warning};
 use crate::browser::files::download;
 use crate::browser::language;
 use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
 use crate::widgets::link_field::{LinkField, PREVIEW_COURSE};
-use crate::widgets::modal::Modal;
+use crate::widgets::render_if;
 use classroom::{Assignment, ITEMS_MAX, Item, LIMIT_MINUTES_MAX, TITLE_CHARS_MAX, qr};
 use session_format::lesson_link;
 use web_sys::HtmlInputElement;
@@ -124,7 +125,7 @@ impl Reducible for Draft {
 }
 
 #[component]
-pub(super) fn AssignDialog(props: &Props) -> Html {
+pub(super) fn AssignPage(props: &Props) -> Html {
     let draft = use_reducer(|| {
         let draft = Draft {
             assignment: Assignment { allows_hints: true, ..Assignment::default() },
@@ -159,12 +160,13 @@ pub(super) fn AssignDialog(props: &Props) -> Html {
     });
 
     html! {
-        <Modal
-            class="assign-dialog"
-            on_close={props.controller.close_dialog_callback()}
-            open={props.open}
-            title={say("Assign work")}
-        >
+        <div hidden={!props.open}>
+            { render_if(props.open, || render_head(
+                say("Assignments"),
+                say("Choose lessons, puzzles, incidents or an exam, and get a link and a QR code for \
+                     your class."),
+                Html::default(),
+            )) }
             <div
                 class="assign"
                 data-testid="assign"
@@ -179,7 +181,7 @@ pub(super) fn AssignDialog(props: &Props) -> Html {
                     </div>
                 }
             </div>
-        </Modal>
+        </div>
     }
 }
 
@@ -317,7 +319,7 @@ fn build_link(props: &Props, assignment: &Assignment) -> Result<String, String> 
 
     let fragment = if !files.is_empty() {
         // As in a demonstration's own link.
-        query += "&view=simple";
+        query += "";
         lesson_link::encode(&files)
     } else if [LINK_COURSE, PREVIEW_COURSE].contains(&&*course) {
         course_fragment()

@@ -11,8 +11,8 @@ use yew::prelude::*;
 
 pub(crate) fn render_exam_bar(controller: &ControllerHandle, state: &State) -> Html {
     let learning = &state.activities.learning;
-    let is_covered =
-        state.page.library.open || shown_exam_task(controller).is_none() && !learning.is_loading();
+    let is_covered = state.page.library.is_open()
+        || shown_exam_task(controller).is_none() && !learning.is_loading();
     // An assignment has its own bar.
     let is_due = is_covered && !has_assigned_attempt(controller);
     let attempt = learning.exam.attempt.clone();

@@ -35,11 +35,12 @@ pub(super) struct Props {
     pub(super) controller: ControllerHandle,
     pub(super) learning: Rc<LearningState>,
     pub(super) open: bool,
+    pub(super) has_bar: bool,
 }
 
 #[component]
 pub(super) fn LearnerView(props: &Props) -> Html {
-    let Props { controller, learning, open } = props;
+    let Props { controller, learning, open, .. } = props;
     // An exam grades its remaining tasks once it is shown.
     use_effect_with(open.then(|| ungraded_assigned_exam(controller)).flatten(), {
         let controller = controller.clone();
@@ -91,7 +92,7 @@ pub(super) fn LearnerView(props: &Props) -> Html {
                 class="assignment-bar"
                 aria-label={say("Assignment")}
                 data-testid="assignment-bar"
-                data-help={learning.allows_help().to_string()}
+                hidden={!props.has_bar}
             >
                 <b translate="no">{ display_title(&active.assignment) }</b>
                 <span {class} role="status" data-testid="assignment-status">

@@ -9,18 +9,17 @@ mod table;
 
 use crate::activity::lesson::{IndexState, LearningState, localised_card_text};
 use crate::activity::puzzle::whiteboard::find_puzzle;
-use crate::activity::workbench::page::{Dialog, PageEvent};
-use crate::app::controller::handle::{ControllerHandle, click_callback};
-use crate::app::controller::puzzle::open_whiteboard;
+use crate::activity::workbench::page::Dialog;
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::demonstration::drafts;
 use crate::app::state::State;
 use crate::app::teacher_tools::{Download, TeacherTools};
 use crate::browser::language;
 use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
+use crate::session::section::{Place, Section};
 use crate::widgets::ByIdentity;
 use classroom::{Assignment, Item, Outcome, Submission};
-use draw::library::TEACHER_AUDIENCE;
 use frame::board::whiteboard::Question;
 use frame::{CardText, LessonIndex};
 use practice::Catalogue;
@@ -29,26 +28,8 @@ use yew::prelude::*;
 
 const QUESTION_MINUTES: u16 = 3;
 
-/// The assignment's bar, the three dialogs and the presenter window.
+/// The bars of an exam and an assignment, the learner's dialog, and the presenter window.
 pub(crate) fn render_teaching(controller: ControllerHandle, state: &State) -> Html {
-    let learning = &state.activities.learning;
-    let dialog = state.page.dialog;
-    let course = Course::from_learning(learning);
-
-    // The Teach page leads to the dialog, so its code is fetched ahead there.
-    let is_teaching = state.page.library.shows_lessons_for(Some(TEACHER_AUDIENCE));
-    let has_window = learning.learner.classroom.presenter_window.is_some();
-    let assign = match TeacherTools::get() {
-        Some(tools) => (tools.render_assign_dialog)(controller.clone(), state),
-        None => html! {
-            <div hidden=true data-testid="assign">
-                if is_teaching || dialog == Dialog::Assign || has_window {
-                    <Download controller={controller.clone()} />
-                }
-            </div>
-        },
-    };
-
     html! {
         <div class="teaching">
             <div class="teaching">
@@ -56,15 +37,9 @@ pub(crate) fn render_teaching(controller: ControllerHandle, state: &State) -> Ht
             </div>
             <learner::LearnerView
                 controller={controller.clone()}
-                learning={learning.clone()}
-                open={dialog == Dialog::Assignment}
-            />
-            <div class="teaching">{ assign }</div>
-            <results::Results
-                controller={controller.clone()}
-                {course}
-                open={dialog == Dialog::Results}
-                takes_drops={is_teaching}
+                learning={state.activities.learning.clone()}
+                open={state.page.dialog == Dialog::Assignment}
+                has_bar={!state.page.is_presenting}
             />
             <span hidden=true>
                 { for TeacherTools::get().map(|it| (it.render_presenter_window)(controller, state)) }
@@ -73,68 +48,49 @@ pub(crate) fn render_teaching(controller: ControllerHandle, state: &State) -> Ht
     }
 }
 
-pub(crate) fn render_assign_dialog(controller: ControllerHandle, state: &State) -> Html {
+/// The sections Assignments and Results, of which at most one is `shown`.
+pub(crate) fn render_teacher_pages(
+    controller: &ControllerHandle,
+    state: &State,
+    shown: Option<Section>,
+) -> Html {
+    let learning = &state.activities.learning;
+    // The code is fetched ahead on any page of Teach.
+    let is_teaching = shown.is_some_and(|it| it.place() == Place::Teach);
+    let has_window = learning.learner.classroom.presenter_window.is_some();
+    let is_assigning = shown == Some(Section::Assignments);
+    let assign = match TeacherTools::get() {
+        Some(tools) => (tools.render_assign_page)(controller.clone(), state, is_assigning),
+        None => html! {
+            <div hidden={!is_assigning}>
+                if is_teaching || has_window {
+                    <Download controller={controller.clone()} />
+                }
+            </div>
+        },
+    };
     html! {
-        <assign::AssignDialog
-            {controller}
-            course={Course::from_learning(&state.activities.learning)}
-            open={state.page.dialog == Dialog::Assign}
-            question={state.page.question.clone()}
-            demonstration={state.page.assigned_draft.clone()}
-        />
+        <div class="teaching">
+            <div class="teaching">{ assign }</div>
+            <results::Results
+                controller={controller.clone()}
+                course={Course::from_learning(learning)}
+                open={shown == Some(Section::Results)}
+                takes_drops={is_teaching}
+            />
+        </div>
     }
 }
 
-/// The cards at the top of the library's Teach page.
-pub(crate) fn render_cards(controller: &ControllerHandle) -> Html {
+pub(crate) fn render_assign_page(controller: ControllerHandle, state: &State, open: bool) -> Html {
     html! {
-        <ul class="paths teach-cards">
-            <li>{ crate::app::demonstration::render_offer(controller) }</li>
-            <li>
-                <h3>{ say("Assign work") }</h3>
-                <p>
-                    {
-                        say("Choose lessons, puzzles, incidents or an exam, and get a link and a \
-                            QR code for your class.")
-                    }
-                </p>
-                <button
-                    class="primary"
-                    data-testid="assign-button"
-                    onclick={controller.event_callback(PageEvent::Open(Dialog::Assign))}
-                >
-                    { say("Assign") }
-                </button>
-            </li>
-            <li>
-                <h3>{ say("Collect results") }</h3>
-                <p>
-                    { say("Drop your learners' result files on this page to get a table by learner and step.") }
-                </p>
-                <button
-                    data-testid="results-button"
-                    onclick={controller.event_callback(PageEvent::Open(Dialog::Results))}
-                >
-                    { say("Results") }
-                </button>
-            </li>
-            <li>
-                <h3>{ say("Whiteboard") }</h3>
-                <p>
-                    {
-                        say("Draw the logs of an exam question or a figure. The lab answers, plays \
-                            on from them, and makes them a question.")
-                    }
-                </p>
-                <button
-                    data-testid="whiteboard-button"
-                    onclick={click_callback(controller, |it| open_whiteboard(it, None))}
-                >
-                    { say("Draw") }
-                </button>
-            </li>
-            { crate::app::library::course::render_card() }
-        </ul>
+        <assign::AssignPage
+            {controller}
+            course={Course::from_learning(&state.activities.learning)}
+            {open}
+            question={state.page.question.clone()}
+            demonstration={state.page.assigned_draft.clone()}
+        />
     }
 }
 
@@ -147,7 +103,7 @@ struct Course {
     drafts: Vec<(String, ByIdentity<Draft>)>,
 }
 
-/// The course with the teacher's demonstrations, which are read whenever a dialog opens.
+/// The course with the teacher's demonstrations, which are read whenever their page opens.
 #[hook]
 fn use_drafts(course: &Course, is_open: bool) -> Course {
     let drafts = use_memo(is_open, |is_open| {

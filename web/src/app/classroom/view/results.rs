@@ -4,15 +4,17 @@
 use super::answers::{Lessons, use_lessons};
 use super::table::Tables;
 use super::{Course, render_disclaimer};
-use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::activity::workbench::page::PageEvent;
 use crate::app::classroom::display_title;
 use crate::app::controller::handle::ControllerHandle;
 use crate::app::library::course::{is_lesson_archive, open_preview};
+use crate::app::library::view::render_head;
 use crate::browser::files::{collect_files, download, drag_data};
 use crate::browser::language::{fill, say};
+use crate::session::section::Section;
 use crate::widgets::ByIdentity;
-use crate::widgets::modal::Modal;
 use crate::widgets::on_demand::{split_point, use_on_demand};
+use crate::widgets::render_if;
 use classroom::{
     ARCHIVE_BYTES_MAX, Assignment, Collection, DEPTH_MAX, DecodeError, ENTRIES_MAX, FILE_BYTES_MAX,
     Rejection, Table, UNPACKED_BYTES_MAX, csv,
@@ -127,12 +129,12 @@ pub(super) fn Results(props: &Props) -> Html {
     let render = use_on_demand(props.open || props.takes_drops, load_tables());
 
     html! {
-        <Modal
-            class={classes!("results-dialog", is_empty.then_some("no-results"))}
-            on_close={props.controller.close_dialog_callback()}
-            open={props.open}
-            title={say("Results")}
-        >
+        <div hidden={!props.open}>
+            { render_if(props.open, || render_head(
+                say("Results"),
+                say("Drop your learners' result files on this page to get a table by learner and step."),
+                Html::default(),
+            )) }
             <div
                 class="results"
                 data-testid="results"
@@ -144,7 +146,7 @@ pub(super) fn Results(props: &Props) -> Html {
                     { render_disclaimer() }
                 }
             </div>
-        </Modal>
+        </div>
     }
 }
 
@@ -169,7 +171,7 @@ fn accept_drops(
             event.prevent_default();
             data.set_drop_effect("copy");
             if name == "drop" {
-                controller.dispatch(PageEvent::Open(Dialog::Results));
+                controller.dispatch(PageEvent::Section(Section::Results));
                 read_files(collect_files(data.files()), inbox.clone());
             }
         })

@@ -1,7 +1,6 @@
-//! The learner's home, above the library in the simple view: the next lesson, the path, and three
-//! other things to do.
+//! The learner's home, at the top of Lessons: the next lesson, the path, and two other things to do.
 
-use super::{Listing, focus_by_testid};
+use super::Listing;
 use crate::activity::drill::practice::{describe_next_review, render_week};
 use crate::activity::drill::set::DrillSet;
 use crate::activity::drill::update::DrillEvent;
@@ -40,15 +39,7 @@ impl Listing<'_> {
                 <div class="home-cards">
                     { self.render_review() }
                     { self.render_suggestion() }
-                    { render_card(
-                        say("Look something up"),
-                        say("All lessons, drills, incidents and exams. You can paste an error message.").into(),
-                        render_button(self.controller, say("Open the library"), "", "home-library", |_| {
-                            scroll_to_catalogue();
-                            focus_by_testid("library-search");
-                        }),
-                    ) }
-                </div>
+                    </div>
             </div>
         }
     }

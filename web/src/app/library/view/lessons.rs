@@ -1,15 +1,14 @@
-//! The library's lessons: audience filters, paths with their progress, and tracks.
+//! The page Lessons: the learner's home, then all paths and tracks with their filters.
 
-use super::{Listing, render_row};
+use super::progress_file::render_progress_file;
+use super::{Listing, render_head, render_row};
 use crate::app::controller::handle::click_callback;
 use crate::app::controller::lesson::choose_lesson;
-use crate::app::controller::puzzle::begin_puzzle;
-use crate::app::library::open_library;
+use crate::app::library::update_library;
 use crate::browser::language::{fill, say};
 use crate::widgets::text::render_translated;
-use draw::library::{Category, Path, TEACHER_AUDIENCE};
+use draw::library::Path;
 use draw::texts;
-use frame::board::whiteboard::Classic;
 use frame::{LessonCard, TrackCard};
 use yew::prelude::*;
 
@@ -19,12 +18,12 @@ const AUDIENCE_TITLES: [&str; frame::AUDIENCES.len()] =
 
 impl Listing<'_> {
     /// One filter for each audience that has lessons.
-    pub(super) fn render_filters(&self, chosen: Option<&str>) -> Html {
+    fn render_filters(&self, chosen: Option<&str>) -> Html {
         let filter = |audience: Option<&'static str>| {
             let text = audience_title(audience);
             let name = audience.unwrap_or("all");
             let onclick = click_callback(self.controller, move |controller| {
-                open_library(controller, Category::Lessons, audience)
+                update_library(controller, |library| library.audience = audience)
             });
             let pressed = (audience == chosen).to_string();
             html! {
@@ -41,14 +40,12 @@ impl Listing<'_> {
         let audiences = [None].into_iter().chain(frame::AUDIENCES.map(Some));
         let audiences =
             audiences.filter(|it| self.index.lessons.iter().any(|card| suits_audience(card, *it)));
-        html! { <div role="group" aria-label={say("Audience")}>{ for audiences.map(filter) }</div> }
+        html! {
+            <div class="library-filters" role="group" aria-label={say("Audience")}>{ for audiences.map(filter) }</div>
+        }
     }
 
     pub(super) fn render_lessons(&self, audience: Option<&str>) -> Html {
-        let is_teach_page = audience == Some(TEACHER_AUDIENCE);
-        // An author's own site may have no demonstrations. Its Teach page then lists all lessons.
-        let audience =
-            audience.filter(|_| self.index.lessons.iter().any(|it| suits_audience(it, audience)));
         let is_shown =
             |path: &&Path| audience.is_none_or(|it| path.audience.iter().any(|of| of == it));
         let paths: Vec<&Path> = self.contents.paths.iter().filter(is_shown).collect();
@@ -65,25 +62,16 @@ impl Listing<'_> {
             }
         }
         let next = self.course().next_among(&cards).map(|card| card.id.as_str());
-        // Only one path that leads to the next lesson gets the primary button.
-        let leads_on = |path: &&Path| path.lessons.iter().any(|id| Some(id.as_str()) == next);
-        let is_own = |path: &&Path| self.course().path() == Some(*path) && leads_on(path);
-        let primary = paths.iter().position(is_own).or_else(|| paths.iter().position(leads_on));
         html! {
             <div key="lessons">
-                <div>
-                    { for is_teach_page.then(|| self.render_classics()) }
-                    { for is_teach_page.then(|| crate::app::classroom::view::render_cards(self.controller)) }
-                    { for is_teach_page.then(|| crate::app::demonstration::render_drafts(self.controller)) }
+                { render_head(say("Lessons"), "".into(), render_progress_file(self.controller, self.learning)) }
+                { self.render_home() }
+                <div class="library-subhead" data-testid="library-head">
+                    <h2>{ say("All lessons") }</h2>
+                    { self.render_filters(audience) }
                 </div>
-                <p class="library-intro" hidden={audience != Some(TEACHER_AUDIENCE)}>
-                    {
-                        say("Open a demonstration and present it as slides. Let the class vote on a \
-                            question, then press \u{2192} for each next slide.")
-                    }
-                </p>
                 <ul class="paths" hidden={paths.is_empty()}>
-                    { for paths.iter().enumerate().map(|(at, path)| self.render_path(path, primary == Some(at))) }
+                    { for paths.iter().map(|path| self.render_path(path)) }
                 </ul>
                 <div>
                     { for tracks.iter().map(|track| self.render_track(track, audience, next)) }
@@ -92,21 +80,7 @@ impl Listing<'_> {
         }
     }
 
-    fn render_classics(&self) -> Html {
-        let button = |scene: Classic| {
-            let onclick = click_callback(self.controller, move |it| begin_puzzle(it, scene.id()));
-            let title = say(draw::classics::describe(scene)[0]);
-            html! { <button data-testid={scene.id()} {onclick}>{ title }</button> }
-        };
-        html! {
-            <section class="classics">
-                <h3>{ say("Classic Raft demonstrations") }</h3>
-                <div class="verbs">{ for Classic::ALL.map(button) }</div>
-            </section>
-        }
-    }
-
-    fn render_path(&self, path: &Path, is_primary: bool) -> Html {
+    fn render_path(&self, path: &Path) -> Html {
         let progress = &self.learning.learner.progress;
         let cards = self.course().lessons_of(path);
         let done = cards.iter().filter(|card| progress.is_finished(card)).count();
@@ -128,7 +102,7 @@ impl Listing<'_> {
                 <h3 id={testid.clone()}>{ render_translated(&path.titles) }</h3>
                 <p>{ render_translated(&path.subtitles) }</p>
                 <button
-                    class={is_primary.then_some("primary")}
+
                     aria-describedby={testid.clone()}
                     data-testid={testid}
                     {onclick}

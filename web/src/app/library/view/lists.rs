@@ -1,30 +1,54 @@
-//! The library's drills by topic, its scenes by group, and its search results.
+//! The section Commands with its drills by topic, and the search results.
 
-use super::{CATEGORIES, Listing, category_title, render_row};
+use super::{Listing, Props, render_head, render_row};
+use crate::activity::drill::practice::PracticePage;
 use crate::app::controller::drill::start_drill_series;
 use crate::app::controller::handle::{click_callback, render_button};
 use crate::browser::language::{fill, say, translate};
 use draw::library::{Category, DrillCard, SearchHit};
 use draw::{plural, texts};
-use frame::Scene;
 use yew::prelude::*;
 
-/// The title and subtitle of each group of scenes, indexed by [`scene_group`].
-const SCENE_GROUPS: [(&str, &str); 3] = texts([
-    ("Raft", "Elections, partitions and logs"),
-    ("Machines", "Linux hosts with systemd and ssh"),
-    ("Kubernetes", "Control planes and their etcd"),
+/// The order and the headings of the search results.
+const CATEGORIES: [(Category, &str); 6] = texts([
+    (Category::Lessons, "Lessons"),
+    (Category::Puzzles, "Puzzles"),
+    (Category::Incidents, "Incidents"),
+    (Category::Exams, "Exams"),
+    (Category::Drills, "Drills"),
+    (Category::Scenes, "Scenes"),
 ]);
 
-fn scene_group(scene: &Scene) -> usize {
-    match &scene.options {
-        options if options.kubernetes => 2,
-        options => usize::from(!options.machines.is_empty()),
+pub(super) fn render_commands(
+    Props { controller, drill, .. }: &Props,
+    listing: Option<&Listing<'_>>,
+    lists_drills: &UseStateHandle<bool>,
+) -> Html {
+    let is_open = **lists_drills;
+    let toggle = {
+        let lists_drills = lists_drills.setter();
+        move |_| lists_drills.set(!is_open)
+    };
+    let has_summary = drill.set.as_ref().is_some_and(|it| it.is_finished());
+    html! {
+        <div key="commands">
+            <PracticePage page={controller.activity()} drill={drill.clone()} />
+            <button
+                class="link-like"
+                hidden={has_summary}
+                aria-expanded={is_open.to_string()}
+                data-testid="drill-choose"
+                onclick={toggle}
+            >
+                { say("Drills by topic") }
+            </button>
+            <div>{ listing.filter(|_| is_open && !has_summary).map(Listing::render_drills) }</div>
+        </div>
     }
 }
 
 impl Listing<'_> {
-    pub(super) fn render_drills(&self) -> Html {
+    fn render_drills(&self) -> Html {
         let topic = |drills: &[DrillCard]| {
             let passed = drills.iter().filter(|it| self.drill.results.has_passed(&it.id)).count();
             let count = drills.len() as u64;
@@ -56,7 +80,7 @@ impl Listing<'_> {
                     { render_button(
                         self.controller,
                         say("Start a mixed set"),
-                        "primary",
+                        "",
                         "library-mixed-drills",
                         |controller| start_drill_series(controller, None),
                     ) }
@@ -79,44 +103,17 @@ impl Listing<'_> {
         }
     }
 
-    pub(super) fn render_scenes(&self) -> Html {
-        let group = |(at, (title, subtitle)): (usize, (&'static str, &'static str))| {
-            let scenes = self.index.scenes.iter().filter(|scene| scene_group(scene) == at);
-            let cards: Vec<Html> = scenes.map(|scene| self.render_scene_card(scene)).collect();
-            let has_any = !cards.is_empty();
-            let cards = cards.into_iter().collect();
-            has_any.then(|| render_row("of-scenes", say(title).into(), say(subtitle).into(), cards))
-        };
-        html! {
-            <div key="scenes">
-                <p class="library-intro">
-                    {
-                        say("A scene is a prepared cluster to explore, without tasks. Starting one \
-                            replaces your current cluster.")
-                    }
-                </p>
-                <div>{ for SCENE_GROUPS.into_iter().enumerate().filter_map(group) }</div>
-            </div>
-        }
-    }
-
     pub(super) fn render_search_results(&self, query: &str) -> Html {
         let hits = self.contents.search(query, &self.language);
         let results =
             |count: usize| fill(plural(count as u64, "{0} result", "{0} results"), &[&count]);
-        let group = |(category, _): (Category, &str)| {
+        let group = |(category, title): (Category, &'static str)| {
             let hits = hits.iter().filter(|hit| hit.category == category);
             let cards: Vec<Html> = hits.filter_map(|hit| self.render_search_hit(hit)).collect();
             let count = cards.len();
             let cards = cards.into_iter().collect();
-            (count > 0).then(|| {
-                render_row(
-                    "of-results",
-                    category_title(category).into(),
-                    results(count).into(),
-                    cards,
-                )
-            })
+            (count > 0)
+                .then(|| render_row("of-results", say(title).into(), results(count).into(), cards))
         };
         let (class, status) = match hits.len() {
             0 => {
@@ -126,6 +123,7 @@ impl Listing<'_> {
         };
         html! {
             <div key="results">
+                { render_head(say("Search results"), "".into(), Html::default()) }
                 <p {class} role="status">{ status }</p>
                 <div>{ for CATEGORIES.into_iter().filter_map(group) }</div>
             </div>

@@ -1,5 +1,4 @@
-//! The library: a full-width page that lists and searches the lessons, incidents, exams, drills and
-//! scenes.
+//! The shown section with the tabs of its place, or the results of the search.
 
 pub(crate) mod cards;
 pub(crate) mod home;
@@ -7,64 +6,131 @@ mod lessons;
 mod lists;
 mod progress_file;
 mod scenarios;
+mod teach;
 
 use super::next::Course;
-use super::{close_library, open_library, update_library, with_library};
+use super::{load_translated_documents, open_section, with_library};
+use crate::activity::ActivityKind;
 use crate::activity::drill::DrillState;
 use crate::activity::lesson::{IndexState, LearningState, localised_card_text};
 use crate::activity::workbench::library::Library;
-use crate::app::controller::Controller;
+use crate::app::classroom::view::render_teacher_pages;
+use crate::app::controller::drill::resume_drill;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::lesson::begin_lesson;
+use crate::app::controller::puzzle::open_whiteboard;
 use crate::app::controller::scenario::with_catalogue;
+use crate::app::controller::switch::session_owner;
+use crate::app::state::State;
 use crate::browser::dom::element_by_testid;
-use crate::browser::language;
-use crate::browser::language::{fill, say};
-use crate::widgets::icons::{Icon, render_icon_button};
+use crate::browser::language::{self, fill, say, translate};
+use crate::browser::site::has_content;
+use crate::session::section::{Place, Section};
+use crate::widgets::render_if;
 use draw::library::{Category, Contents};
 use frame::LessonIndex;
 use std::rc::Rc;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-const CATEGORIES: [(Category, &str); 6] = [
-    (Category::Lessons, "library-lessons"),
-    (Category::Puzzles, "library-puzzles"),
-    (Category::Incidents, "library-incidents"),
-    (Category::Exams, "library-exams"),
-    (Category::Drills, "library-drills"),
-    (Category::Scenes, "library-scenes"),
+/// The tabs of Practice and Teach, each with its test id and the content that it needs.
+const TABS: [(Section, &str, Category); 7] = [
+    (Section::Commands, "library-drills", Category::Drills),
+    (Section::Troubleshooting, "drill-incidents", Category::Incidents),
+    (Section::Exams, "drill-exams", Category::Exams),
+    (Section::Puzzles, "drill-puzzles", Category::Puzzles),
+    (Section::Demonstrations, "library-demonstrations", Category::Lessons),
+    (Section::Assignments, "assign-button", Category::Lessons),
+    (Section::Results, "results-button", Category::Lessons),
 ];
 
+pub(crate) fn render_library(controller: &ControllerHandle, state: &State) -> Html {
+    let library = &state.page.library;
+    let section = library.section.filter(|_| !library.is_searching());
+    let label = section.map_or_else(|| say("Search results"), Section::title);
+    let crate::app::state::Activities { learning, drill, .. } = &state.activities;
+    html! {
+        <section
+            class="library-pane"
+            aria-label={label}
+            hidden={!library.is_open()}
+            data-testid={library.is_open().then_some("library")}
+            tabindex="-1"
+            onkeydown={forward_letter}
+        >
+            <div class="library">
+                { render_if(section.is_some_and(|it| it.place() != Place::Lessons), || {
+                    render_tabs(controller, section)
+                }) }
+                { render_if(library.is_open(), || html! {
+                    <LibraryPage controller={controller.clone()} {library} {learning} {drill} />
+                }) }
+                // They keep what the teacher has entered while other pages are shown.
+                { render_teacher_pages(controller, state, section) }
+            </div>
+        </section>
+    }
+}
+
+fn render_tabs(controller: &ControllerHandle, shown: Option<Section>) -> Html {
+    let place = shown.map(Section::place);
+    let tab = |(section, testid, _): (Section, &'static str, Category)| {
+        html! {
+            <button
+                key={testid}
+                aria-current={(Some(section) == shown).then_some("page")}
+                data-testid={testid}
+                onclick={click_callback(controller, move |it| open_section(it, section))}
+            >
+                { section.title() }
+            </button>
+        }
+    };
+    let tabs = TABS.into_iter().filter(|it| Some(it.0.place()) == place && has_content(it.2));
+    let whiteboard = (place == Some(Place::Teach)).then(|| {
+        let onclick = click_callback(controller, |it| open_whiteboard(it, None));
+        html! { <button key="whiteboard" data-testid="whiteboard-button" {onclick}>{ say("Whiteboard") }</button> }
+    });
+    html! {
+        <nav class="library-tabs" aria-label={say(if whiteboard.is_some() { "Teach" } else { "Practice" })}>
+            { for tabs.map(tab).chain(whiteboard) }
+        </nav>
+    }
+}
+
 #[derive(Properties, PartialEq)]
-pub(crate) struct Props {
-    pub(crate) controller: ControllerHandle,
-    pub(crate) library: Rc<Library>,
-    pub(crate) learning: Rc<LearningState>,
-    pub(crate) drill: Rc<DrillState>,
+struct Props {
+    controller: ControllerHandle,
+    library: Rc<Library>,
+    learning: Rc<LearningState>,
+    drill: Rc<DrillState>,
 }
 
 /// Everything that the lists and cards are drawn from.
 struct Listing<'l> {
     controller: &'l ControllerHandle,
     learning: &'l LearningState,
-    drill: &'l DrillState,
+    drill: &'l Rc<DrillState>,
     index: &'l LessonIndex,
     contents: &'l Contents,
     language: String,
 }
 
 #[component]
-pub(crate) fn LibraryPage(props: &Props) -> Html {
+fn LibraryPage(props: &Props) -> Html {
     let Props { controller, library, learning, drill } = props;
-    use_effect_with((), {
+    let section = library.section.filter(|_| !library.is_searching());
+    use_effect_with(section, {
         let controller = controller.clone();
-        move |()| {
+        move |_| {
             with_library(&controller, |_| {});
             with_catalogue(&controller, drop);
-            focus_by_testid("lesson-title");
+            element_by_testid("library").iter().for_each(|it| it.set_scroll_top(0));
         }
     });
+    use_effect_with(library.section.map(Section::place), |place| {
+        place.iter().for_each(|_| focus_by_testid("library"));
+    });
+    let lists_drills = use_state(|| false);
 
     // Without the library's own file, the index alone still lists the lessons and scenes.
     let listing = library.course(learning).map(|Course { index, contents, .. }| Listing {
@@ -77,149 +143,98 @@ pub(crate) fn LibraryPage(props: &Props) -> Html {
     });
     let error = match (&learning.index, &library.contents, &learning.practice.catalogue) {
         (IndexState::Failed(text), ..) | (_, Some(Err(text)), _) | (.., Some(Err(text))) => {
-            Some(fill("The library could not be loaded: {0}. Open it again to retry.", &[text]))
+            Some(fill("This page could not be loaded: {0}. Open it again to retry.", &[text]))
         }
         _ => learning.load_error.clone(),
     };
-    let is_searching = !library.query.trim().is_empty();
-    use_effect_with((is_searching && listing.is_some()).then(language::current_code), {
+    use_effect_with((section.is_none() && listing.is_some()).then(language::current_code), {
         let controller = controller.clone();
-        move |language| {
-            language
-                .iter()
-                .for_each(|_| crate::app::library::load_translated_documents(&controller))
-        }
+        move |language| language.iter().for_each(|_| load_translated_documents(&controller))
     });
-    let lists = match (&listing, library.category) {
+
+    let lists = match (&listing, section) {
+        (_, Some(Section::Assignments | Section::Results)) => html! { <span hidden=true /> },
+        (_, Some(Section::Commands)) => {
+            lists::render_commands(props, listing.as_ref(), &lists_drills)
+        }
         (None, _) => {
             html! { <p class="hint" hidden={error.is_some()}>{ say("Loading\u{2026}") }</p> }
         }
-        (Some(listing), _) if is_searching => listing.render_search_results(&library.query),
-        (Some(listing), Category::Lessons) => listing.render_lessons(library.audience),
-        (Some(listing), Category::Drills) => listing.render_drills(),
-        (Some(listing), Category::Scenes) => listing.render_scenes(),
-        (Some(listing), Category::Incidents) => listing.render_incidents(),
-        (Some(listing), Category::Exams) => listing.render_exams(),
-        (Some(listing), Category::Puzzles) => listing.render_puzzles(),
+        (Some(listing), None) => listing.render_search_results(&library.query),
+        (Some(listing), Some(Section::Lessons)) => listing.render_lessons(library.audience),
+        (Some(listing), Some(Section::Troubleshooting)) => listing.render_incidents(),
+        (Some(listing), Some(Section::Exams)) => listing.render_exams(),
+        (Some(listing), Some(Section::Puzzles)) => listing.render_puzzles(),
+        (Some(listing), Some(Section::Demonstrations)) => listing.render_demonstrations(),
     };
-    let home = listing.as_ref().filter(|_| library.shows_home).map(Listing::render_home);
-    let has_filters = library.category == Category::Lessons && !is_searching;
-    let filters =
-        listing.filter(|_| has_filters).map(|listing| listing.render_filters(library.audience));
     html! {
-        <div
-            class="library"
-            data-testid="library"
-            tabindex="-1"
-            onkeydown={shortcut_handler(controller)}
-        >
-            <h2 class="unseen" tabindex="-1" data-testid="lesson-title">{ say("Library") }</h2>
-            <div>{ home }</div>
-            <div class="library-head" data-testid="library-head">
-                <div class="library-tabs" role="group" aria-label={say("Library")}>
-                    { for CATEGORIES.map(|(category, testid)| {
-                        render_tab(props, category, testid, is_searching)
-                    }) }
-                </div>
-                <div class="library-filters">{ filters }</div>
-                { render_search_field(props) }
-                { render_icon_button(
-                    Icon::Close,
-                    say("Close the library"),
-                    "lessons-close",
-                    click_callback(controller, close),
-                ) }
-            </div>
+        <div>
             <p class="callout bad" role="alert" hidden={error.is_none()}>{ error.clone() }</p>
-            { render_running_lesson(props) }
+            { render_running_lesson(props, section) }
+            { render_running_drill(props, section) }
             <div data-testid="catalogue">{ lists }</div>
-            { progress_file::render_progress_file(controller, learning) }
         </div>
     }
 }
 
-fn category_title(category: Category) -> AttrValue {
-    say(match category {
-        Category::Lessons => "Lessons",
-        Category::Drills => "Drills",
-        Category::Scenes => "Scenes",
-        Category::Incidents => "Incidents",
-        Category::Exams => "Exams",
-        Category::Puzzles => "Puzzles",
-    })
-}
-
-fn render_tab(props: &Props, category: Category, testid: &'static str, is_searching: bool) -> Html {
-    let pressed = (props.library.category == category && !is_searching).to_string();
-    let onclick = click_callback(&props.controller, move |controller| {
-        open_library(controller, category, None)
-    });
-    html! {
-        <button key={testid} aria-pressed={pressed} data-testid={testid} {onclick}>
-            { category_title(category) }
-        </button>
-    }
-}
-
-fn render_search_field(props: &Props) -> Html {
-    let controller = props.controller.clone();
-    let oninput = Callback::from(move |event: InputEvent| {
-        if let Some(field) = event.target_dyn_into::<HtmlInputElement>() {
-            update_library(&controller, |library| library.query = field.value());
-        }
-    });
-    html! {
-        <input
-            type="search"
-            autocapitalize="off"
-            spellcheck="false"
-            aria-label={say("Search topics, commands or error messages")}
-            placeholder={say("Topic, command or error")}
-            value={props.controller.state().page.library.query.clone()}
-            data-testid="library-search"
-            {oninput}
-        />
-    }
-}
-
-/// The way back to a lesson that is still running behind the library.
-fn render_running_lesson(props: &Props) -> Html {
-    let Some(lesson) = &props.learning.lesson else { return html! { <p hidden=true /> } };
+/// The way back to a lesson that is still running: where it is listed, and wherever it is covered.
+fn render_running_lesson(
+    Props { controller, learning, .. }: &Props,
+    section: Option<Section>,
+) -> Html {
+    let is_near = learning.open || section == Some(learning.section());
+    let Some(lesson) = learning.lesson.as_ref().filter(|_| is_near) else {
+        return html! { <p hidden=true /> };
+    };
     let id = lesson.id.clone();
-    let is_exam = lesson.id.starts_with("exam.");
     let onclick =
-        click_callback(&props.controller, move |controller| begin_lesson(controller, id.clone()));
+        click_callback(controller, move |controller| begin_lesson(controller, id.clone()));
+    let title = html! { <b lang={lesson.language.clone()}>{ &lesson.title }</b> };
+    render_running(title, "library-resume", onclick)
+}
+
+fn render_running_drill(Props { controller, drill, .. }: &Props, section: Option<Section>) -> Html {
+    let is_near = drill.open || section == Some(Section::Commands);
+    let has_session = session_owner(controller, ActivityKind::Drill).is_some();
+    let Some(drill) = drill.drill.as_ref().filter(|_| is_near && has_session) else {
+        return html! { <p hidden=true /> };
+    };
+    let title = html! { <b>{ translate(&drill.title) }</b> };
+    render_running(title, "drill-resume", click_callback(controller, resume_drill))
+}
+
+fn render_running(title: Html, testid: &'static str, onclick: Callback<MouseEvent>) -> Html {
     html! {
         <p class="callout">
-            <span>
-                { say("Still running:") }
-                { " " }
-                <b lang={lesson.language.clone()}>{ &lesson.title }</b>
-            </span>
-            <button class="link-like" data-testid="library-resume" {onclick}>
-                { say(if is_exam { "Back to the exam" } else { "Back to the lesson" }) }
-            </button>
+            <span>{ say("Still running:") }{ " " }{ title }</span>
+            <button class="link-like" data-testid={testid} {onclick}>{ say("Go back to it") }</button>
         </p>
     }
 }
 
-/// Letters go to the search field, as they go to the terminal elsewhere. Escape closes the library.
-fn shortcut_handler(controller: &ControllerHandle) -> Callback<KeyboardEvent> {
-    let controller = Rc::clone(controller);
-    Callback::from(move |event: KeyboardEvent| {
-        let key = event.key();
-        let is_letter = key.len() == 1 && key.bytes().all(|byte| byte.is_ascii_alphabetic());
-        if is_letter && !event.ctrl_key() && !event.meta_key() && !event.alt_key() {
-            focus_by_testid("library-search");
-        } else if key == "Escape" && controller.state().page.library.query.is_empty() {
-            close(&controller);
-        }
-    })
+/// Letters go to the search field, as they go to the terminal elsewhere.
+fn forward_letter(event: KeyboardEvent) {
+    let key = event.key();
+    let is_letter = key.len() == 1 && key.bytes().all(|byte| byte.is_ascii_alphabetic());
+    let is_typing = event
+        .target_dyn_into::<web_sys::Element>()
+        .is_some_and(|it| it.matches("input, textarea, select").unwrap_or(false));
+    if is_letter && !is_typing && !event.ctrl_key() && !event.meta_key() && !event.alt_key() {
+        focus_by_testid("library-search");
+    }
 }
 
-fn close(controller: &Rc<Controller>) {
-    close_library(controller);
-    focus_by_testid("lessons-button");
+/// A section's heading, with its sentence and its own buttons.
+pub(crate) fn render_head(title: AttrValue, text: AttrValue, buttons: Html) -> Html {
+    html! {
+        <div class="library-head">
+            <div>
+                <h2 data-testid="library-title">{ title }</h2>
+                <p hidden={text.is_empty()}>{ text.clone() }</p>
+            </div>
+            <div>{ buttons }</div>
+        </div>
+    }
 }
 
 fn focus_by_testid(testid: &str) {

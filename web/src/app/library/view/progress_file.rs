@@ -32,6 +32,10 @@ pub(super) fn render_progress_file(
     });
     let is_empty =
         learning.learner.progress.is_empty() && !progress_file::has_practice(&Stores::of_browser());
+    let (is_error, message) = match learning.import_result.clone() {
+        Some(Err(text)) => (true, text),
+        result => (false, result.and_then(Result::ok).unwrap_or_default()),
+    };
     let read = {
         let controller = controller.clone();
         Callback::from(move |event: Event| import(&controller, &event))
@@ -61,6 +65,13 @@ pub(super) fn render_progress_file(
                     />
                 </label>
             </div>
+            <p
+                class={if is_error { "bad" } else { "good" }}
+                role="status"
+                data-testid="progress-message"
+            >
+                { message }
+            </p>
         </div>
     }
 }

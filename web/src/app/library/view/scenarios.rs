@@ -1,6 +1,6 @@
-//! The library's incidents by difficulty, its mock exams and its puzzles.
+//! The sections Troubleshooting, Exams and Raft puzzles.
 
-use super::{Listing, render_row};
+use super::{Listing, render_head, render_row};
 use crate::browser::language::say;
 use draw::texts;
 use practice::{Incident, PuzzleCard};
@@ -43,13 +43,13 @@ impl Listing<'_> {
         };
         html! {
             <div key="incidents">
-                <p class="library-intro">
-                    {
-                        say("You are on call. You get an alert and a symptom, but no steps: find \
+                { render_head(
+                    say("Incidents"),
+                    say("You are on call. You get an alert and a symptom, but no steps: find \
                             the cause in the logs and metrics, and fix the cluster while an \
-                            application keeps writing. The details change each time.")
-                    }
-                </p>
+                            application keeps writing. The details change each time."),
+                    Html::default(),
+                ) }
                 <div>{ for incidents.chunk_by(|a, b| a.level == b.level).filter_map(level) }</div>
             </div>
         }
@@ -65,13 +65,13 @@ impl Listing<'_> {
         };
         html! {
             <div key="puzzles">
-                <p class="library-intro">
-                    {
-                        say("Break Raft: you choose every message, timer and crash, and you win by \
+                { render_head(
+                    say("Raft puzzles"),
+                    say("Break Raft: you choose every message, timer and crash, and you win by \
                             making the cluster fail. Then the lab replays your moves with the rule \
-                            on, and shows where it stops you.")
-                    }
-                </p>
+                            on, and shows where it stops you."),
+                    Html::default(),
+                ) }
                 <div>{ for PUZZLE_GROUPS.into_iter().enumerate().filter_map(group) }</div>
                 { render_row(
                     "of-puzzles",
@@ -87,16 +87,16 @@ impl Listing<'_> {
 
     pub(super) fn render_exams(&self) -> Html {
         let exams = self.learning.practice.catalogue().map_or(&[][..], |it| &it.exams);
-        let cards = exams.iter().map(|exam| self.render_exam_card(exam)).collect();
+        let cards = exams.iter().map(|exam| self.render_exam_card(exam));
         html! {
             <div key="exams">
-                <p class="library-intro">
-                    {
-                        say("Timed, weighted tasks without hints. The result sheet explains every \
-                            check that you missed. These are not questions from the real exams.")
-                    }
-                </p>
-                { render_row("of-exams", say("Mock exams").into(), say("New details each time").into(), cards) }
+                { render_head(
+                    say("Mock exams"),
+                    say("Timed, weighted tasks without hints. The result sheet explains every \
+                            check that you missed. These are not questions from the real exams."),
+                    Html::default(),
+                ) }
+                <ul class="cards of-exams">{ for cards }</ul>
             </div>
         }
     }

@@ -8,6 +8,7 @@ use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, use_report};
 use crate::session::state::Subjects;
 use crate::views::ViewContext;
+use crate::widgets::extras::render_tools;
 use crate::widgets::size::use_drawing_size;
 use diagram::{Selection, render_diagram};
 use draw::history::{
@@ -119,28 +120,30 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
     };
     let shown = report.as_deref();
     html! {
-        <div ref={tab} class="history-tab bar">
-            <div class="history-controls quiet">
-                <input
-                    type="search"
-                    value={prefix.clone()}
-                    placeholder={say("Prefix")}
-                    aria-label={say("Prefix")}
-                    spellcheck="false"
-                    autocapitalize="off"
-                    autocomplete="off"
-                    data-testid="history-prefix"
-                    {oninput}
-                />
-                { shown.map(|report| parts::render_pager(report, until, &set_until)) }
-                <p
-                    class="hint"
-                    data-testid="history-status"
-                    title={shown.map(|it| fill("Read from {0}", &[&it.member]))}
-                >
-                    { shown.map(|report| store_summary(report, &language)) }
-                </p>
-            </div>
+        <div ref={tab} class="history-tab">
+            { render_tools(&[], html! {
+                <div class="history-controls">
+                    <input
+                        type="search"
+                        value={prefix.clone()}
+                        placeholder={say("Prefix")}
+                        aria-label={say("Prefix")}
+                        spellcheck="false"
+                        autocapitalize="off"
+                        autocomplete="off"
+                        data-testid="history-prefix"
+                        {oninput}
+                    />
+                    { shown.map(|report| parts::render_pager(report, until, &set_until)) }
+                    <p
+                        class="hint"
+                        data-testid="history-status"
+                        title={shown.map(|it| fill("Read from {0}", &[&it.member]))}
+                    >
+                        { shown.map(|report| store_summary(report, &language)) }
+                    </p>
+                </div>
+            }) }
             <div
                 ref={area}
                 class="history-area"
@@ -176,6 +179,6 @@ fn scroll_to_row(area: &Element, top: f64, height: f64) {
     area.set_scroll_top(area.scroll_top().max(lowest).min(top as i32));
 }
 
-pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
-    html! { if is_shown { <HistoryTab epoch={session.epoch()} {session} prefix={&state.subjects.history_prefix} /> } }
+pub(crate) fn render(ViewContext { session, state, .. }: ViewContext<'_>) -> Html {
+    html! { <HistoryTab epoch={session.epoch()} {session} prefix={&state.subjects.history_prefix} /> }
 }

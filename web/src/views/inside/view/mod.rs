@@ -12,7 +12,9 @@ use crate::session::query::AllFacts;
 use crate::session::state::{SessionState, Subjects};
 use crate::views::ViewContext;
 use crate::widgets::ByIdentity;
+use crate::widgets::extras::render_tools;
 use crate::widgets::player::{Button, Command, Player, Position};
+use crate::widgets::render_if;
 use crate::widgets::text::render_code_spans;
 use draw::Caption;
 use draw::inside::{
@@ -280,7 +282,7 @@ fn InsideView(props: &Props) -> Html {
     html! {
         <div
             ref={root}
-            class="inside bar"
+            class="inside"
             data-testid="inside"
             data-member={shown.disk.member.clone()}
             data-following={subject.is_some().to_string()}
@@ -476,7 +478,7 @@ impl Controls<'_> {
                 key={self.offered.first().map_or(0, |it| it.time_us)}
                 translate="no"
                 aria-label={say("Request to follow")}
-                class="quiet" data-testid="inside-subject"
+                data-testid="inside-subject"
                 {onchange}
             >
                 { for self.offered.iter().enumerate().map(option) }
@@ -571,11 +573,13 @@ impl Controls<'_> {
         html! {
             <div class="inside-controls">
                 { player.render("", &buttons) }
-                <>{ for has_choice.then(|| self.render_choice()) }</>
+                { render_tools(&["Follow"], render_if(has_choice, || self.render_choice())) }
                 { rest }
-                <span class="inside-members quiet" role="group" aria-label={say("Member")}>
-                    { for self.props.names.iter().map(|it| self.render_member(it)) }
-                </span>
+                { render_tools(&["Defragment"], html! {
+                    <span class="inside-members" role="group" aria-label={say("Member")}>
+                        { for self.props.names.iter().map(|it| self.render_member(it)) }
+                    </span>
+                }) }
             </div>
         }
     }

@@ -7,11 +7,14 @@ mod v2_tree;
 use super::{KeyResults, KeysEvent, Keyspace, Kind, Row, Viewport, store_version};
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{fill, say};
+use crate::session::handle::Request;
 use crate::session::handle::SessionHandle;
-use crate::session::poll::{Schedule, use_report};
+use crate::session::poll::Schedule;
+use crate::session::poll::use_report;
 use crate::session::why_button::render_why_button;
 use crate::views::ViewContext;
 use crate::widgets::ByIdentity;
+use crate::widgets::extras::render_tools;
 use crate::widgets::size::use_size;
 use crate::widgets::text::render_code_spans;
 use draw::{plural, texts};
@@ -40,13 +43,12 @@ const SCHEDULE: Schedule = Schedule {
 struct Props {
     session: SessionHandle,
     epoch: u64,
-    is_shown: bool,
     lesson_prefix: Option<ByIdentity<String>>,
     /// The session's options switch API v2 on.
     serves_v2: bool,
 }
 
-pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
+pub(crate) fn render(ViewContext { session, state, .. }: ViewContext<'_>) -> Html {
     let lesson_prefix = state.subjects.key_prefix.clone();
     let options = &state.params.options;
     let serves_v2 = match options.profile.as_str() {
@@ -54,7 +56,7 @@ pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'
         "3.4" | "3.5" => options.v2,
         _ => false,
     };
-    html! { <KeysTab epoch={session.epoch()} {session} {is_shown} {lesson_prefix} {serves_v2} /> }
+    html! { <KeysTab epoch={session.epoch()} {session} {lesson_prefix} {serves_v2} /> }
 }
 
 /// The panel's state. Handlers read it here, because several keys may be pressed between two renders.
@@ -95,8 +97,7 @@ fn KeysTab(props: &Props) -> Html {
     });
 
     let query = KeyQuery { ranges: panel.keys().query_ranges(), v2: true, ..KeyQuery::default() };
-    let polled =
-        use_report(&props.session, props.epoch, SCHEDULE, props.is_shown.then(|| query.clone()));
+    let polled = use_report(&props.session, props.epoch, SCHEDULE, Some(query.clone()));
     let reply = polled.report.clone();
     use_memo(polled.report.filter(|_| polled.is_current).map(ByIdentity), |reply| {
         if let Some(ByIdentity(reply)) = reply {
@@ -109,21 +110,17 @@ fn KeysTab(props: &Props) -> Html {
     let nodes = reply.as_deref().and_then(Option::as_deref).map_or(&[][..], |it| &it.v2);
     let has_v2 = props.serves_v2 || !nodes.is_empty();
     html! {
-        if props.is_shown {
-            <div class="stores" data-v2={has_v2.to_string()}>
-                <section hidden={!has_v2} data-testid="keys-v2">
-                    { v2_tree::render(nodes) }
-                </section>
-                <section>
-                    <h3 hidden={!has_v2}>
-                        { say("v3 store") }{ " " }<span>{ say("a sorted list of keys") }</span>
-                    </h3>
-                    <KeyPanel session={props.session.clone()} keys={ByIdentity(panel.keys())} {panel} />
-                </section>
-            </div>
-        } else {
-            <span hidden=true />
-        }
+        <div class="stores" data-v2={has_v2.to_string()}>
+            <section hidden={!has_v2} data-testid="keys-v2">
+                { v2_tree::render(nodes) }
+            </section>
+            <section>
+                <h3 hidden={!has_v2}>
+                    { say("v3 store") }{ " " }<span>{ say("a sorted list of keys") }</span>
+                </h3>
+                <KeyPanel session={props.session.clone()} keys={ByIdentity(panel.keys())} {panel} />
+            </section>
+        </div>
     }
 }
 
@@ -169,12 +166,19 @@ fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys) }: &PanelProps) 
         })
     };
     let is_open = keys.detail.is_some();
+    let key = keys.detail.as_deref().map(|it| String::from_utf8_lossy(it).into_owned());
+    let show_history = session.callback(Request::KeyHistory(key.unwrap_or_default()));
     html! {
-        <div class="keys-panel bar" data-testid="keys" {onkeydown}>
+        <div class="keys-panel" data-testid="keys" {onkeydown}>
             <div class="keys-head">
-                <div class="keys-tools quiet" hidden={is_open}>{ render_toolbar(panel, keys) }</div>
+                { render_tools(&[], html! {
+                    <div class="keys-tools" hidden={is_open}>{ render_toolbar(panel, keys) }</div>
+                }) }
                 <div class="keys-tools" hidden={!is_open}>
                     { render_button(panel, BACK, "key-back", None, KeysEvent::Detail(None)) }
+                    <button key="history" data-testid="key-history" onclick={show_history}>
+                        { say("History") }
+                    </button>
                     <span key="why" class="why-slot">
                         {
                             for keys.detail.iter().map(|key| {

@@ -1,6 +1,4 @@
 //! The keys of any source: one headline, one of three pictures, and the inspector beside it.
-//!
-//! The pictures that are not shown stay in the document, because programs read them.
 
 use super::ExplorerHandle;
 use super::directory::Directory;
@@ -92,7 +90,6 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
         None if has_no_match && props.picture == KeyPicture::Sizes => KeyPicture::Paths,
         None => props.picture,
     };
-    let shows = |it: KeyPicture| shows_keys && picture == it;
     let has_squares = picture == KeyPicture::Squares;
 
     let has_directory = explorer.selected.is_some() && !has_squares;
@@ -118,7 +115,7 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
             data-open={cluster.map(|it| it.is_open.to_string())}
             data-testid={cluster.map(|_| "registry")}
         >
-            <div class="registry-head bar" hidden={!shows_keys}>
+            <div class="registry-head" hidden={!shows_keys}>
                 { render_headline(props, &explorer, picture, pointed.as_ref()) }
                 <div class="registry-tools">
                     { render_tools(props, &explorer, followed.is_some()) }
@@ -126,25 +123,21 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
                 </div>
             </div>
             <div class="registry-body">
-                <KeyTree
-                    explorer={handle.clone()}
-                    is_shown={shows(KeyPicture::Paths)}
-                    no_match={props.no_match.clone()}
-                />
-                // A snapshot may have a million keys.
-                if cluster.is_some() || has_squares {
-                    <SquaresView
-                        explorer={handle.for_picture(shows(KeyPicture::Squares))}
-                        is_shown={shows(KeyPicture::Squares)}
-                        owners={cluster.map(|it| Rc::clone(&it.owners)).unwrap_or_default()}
-                        closeups={followed.map(|it| it.closeups.clone())}
-                        {on_point}
-                    />
-                }
-                <Treemap
-                    explorer={handle.for_picture(shows(KeyPicture::Sizes))}
-                    is_shown={shows(KeyPicture::Sizes)}
-                />
+                { match picture {
+                    _ if !shows_keys => html! { <span hidden=true /> },
+                    KeyPicture::Paths => html! {
+                        <KeyTree explorer={handle.clone()} no_match={props.no_match.clone()} />
+                    },
+                    KeyPicture::Squares => html! {
+                        <SquaresView
+                            explorer={handle.clone()}
+                            owners={cluster.map(|it| Rc::clone(&it.owners)).unwrap_or_default()}
+                            closeups={followed.map(|it| it.closeups.clone())}
+                            {on_point}
+                        />
+                    },
+                    KeyPicture::Sizes => html! { <Treemap explorer={handle.clone()} /> },
+                } }
                 { cluster.map(|it| it.other_views.clone()) }
                 <aside
                     class="registry-aside"
@@ -265,7 +258,10 @@ fn render_tools(props: &Props, explorer: &Explorer, is_following: bool) -> Html 
                 value={explorer.filter.clone()}
                 {oninput}
             />
-            <span class="quiet">{ for PICTURES.map(button) }</span>
+            { crate::widgets::extras::render_tools(
+                &["Sizes", "Squares", "Paths"],
+                html! { <span>{ for PICTURES.map(button) }</span> },
+            ) }
         </div>
     }
 }

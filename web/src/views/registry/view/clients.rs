@@ -15,11 +15,7 @@ use draw::registry::writes::Writer;
 use frame::kubernetes::CallerView;
 use yew::prelude::*;
 
-pub(super) fn render_clients(
-    registry: &Registry,
-    panel: &RegistryController,
-    is_shown: bool,
-) -> Html {
+pub(super) fn render_clients(registry: &Registry, panel: &RegistryController) -> Html {
     let callers = callers(&registry.server);
     let selected = registry.client.as_deref();
     let card = |name: String, label: String, detail: String, hue: &'static str| {
@@ -77,7 +73,7 @@ pub(super) fn render_clients(
     let watched = caller.map(watched_resources).unwrap_or_default();
     let user = caller.map(|caller| &caller.user).filter(|user| !user.is_empty());
     html! {
-        <div class="api-clients" hidden={!is_shown}>
+        <div class="api-clients">
             <div class="api-graph" data-figure="">
                 <div class="api-callers">{ for callers.iter().map(client) }</div>
                 <div class="api-links">

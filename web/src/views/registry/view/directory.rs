@@ -3,6 +3,7 @@
 
 use super::ExplorerHandle;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::text::render_code_spans;
 use draw::registry::explorer::{Action, Explorer, Node};
 use draw::registry::resources::{Category, note_for_key};
@@ -51,19 +52,25 @@ fn render_invitation() -> Html {
             <p>
                 { render_code_spans(&say("Each object is one key under `/registry`. Select a key to see its value.")) }
             </p>
-            <p>
-                {
-                    say("Run a command that changes something, and its writes are listed here, \
-                        step by step. For example:")
-                }
-            </p>
-            <pre class="range-request" translate="no">{ EXAMPLE }</pre>
-            <p class="hint">
-                {
-                    say("The squares that light up by themselves are leases: the heartbeats of the \
-                        nodes and the control plane.")
-                }
-            </p>
+            { render_extra(Extra::Answers, html! {
+                <>
+                    <p>
+                        {
+                            say("Run a command that changes something, and its writes are listed here, \
+                                step by step. For example:")
+                        }
+                    </p>
+                    <pre class="range-request" translate="no">{ EXAMPLE }</pre>
+                </>
+            }) }
+            { render_extra(Extra::Details, html! {
+                <p class="hint">
+                    {
+                        say("The squares that light up by themselves are leases: the heartbeats of the \
+                            nodes and the control plane.")
+                    }
+                </p>
+            }) }
         </div>
     }
 }
@@ -104,7 +111,9 @@ fn render_key_layout(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
             <p class="hint">
                 { render_code_spans(&say("Each object is one key under `/registry`. Select a key to see its value.")) }
             </p>
-            <ul class="key-forms">{ for KEY_FORMS.into_iter().filter_map(form) }</ul>
+            { render_extra(Extra::Answers, html! {
+                <ul class="key-forms">{ for KEY_FORMS.into_iter().filter_map(form) }</ul>
+            }) }
         </div>
     }
 }

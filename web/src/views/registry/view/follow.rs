@@ -3,6 +3,8 @@
 use super::RegistryController;
 use crate::browser::language::{current_language, fill, say};
 use crate::views::registry::Registry;
+use crate::widgets::extras::render_tools;
+use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::player::{Button, Command, Listing, Player, use_step_scroller};
 use draw::plural;
 use draw::registry::follow::{Chain, Step};
@@ -49,16 +51,20 @@ pub(super) fn render_steps(
         chain.cause.clone()
     };
     Some(html! {
-        <div class="follow bar" data-testid="follow">
+        <div class="follow" data-testid="follow">
             <h2>{ title }</h2>
-            <select aria-label={say("Cause")} class="quiet" data-testid="follow-cause" {onchange}>
-                { for follow.chains.iter().rev().map(option) }
-            </select>
+            { render_tools(&[], html! {
+                <select aria-label={say("Cause")} data-testid="follow-cause" {onchange}>
+                    { for follow.chains.iter().rev().map(option) }
+                </select>
+            }) }
             <StepList position={follow.position()}>
                 { player.render_steps(&chain.steps, Listing::WithDetail, count) }
             </StepList>
             if chain.is_command && follow.step().is_none() {
-                <p class="hint">{ say("The counts include Events and updates of the status.") }</p>
+                { render_extra(Extra::Details, html! {
+                    <p class="hint">{ say("The counts include Events and updates of the status.") }</p>
+                }) }
             }
             <>{ for follow.step().and_then(|step| render_write(step, registry, panel)) }</>
         </div>

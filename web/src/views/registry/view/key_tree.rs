@@ -3,6 +3,7 @@
 
 use super::ExplorerHandle;
 use crate::browser::language::{fill, say};
+use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::size::use_size;
 use draw::byte_text::display_key;
 use draw::registry::explorer::{Action, Explorer};
@@ -25,13 +26,12 @@ const COLUMNS_MAX: usize = 3;
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     pub(super) explorer: ExplorerHandle,
-    pub(super) is_shown: bool,
     /// Replaces the message for a filter that matches no key.
     pub(super) no_match: Option<AttrValue>,
 }
 
 #[component]
-pub(super) fn KeyTree(Props { explorer: handle, is_shown, no_match }: &Props) -> Html {
+pub(super) fn KeyTree(Props { explorer: handle, no_match }: &Props) -> Html {
     let tree = use_node_ref();
     // The column that the user has gone to. A phone shows only that one.
     let entered = use_state(|| None::<usize>);
@@ -93,7 +93,6 @@ pub(super) fn KeyTree(Props { explorer: handle, is_shown, no_match }: &Props) ->
         <div
             ref={tree}
             class="key-tree"
-            hidden={!is_shown}
             tabindex="-1"
             data-figure=""
             data-testid="registry-tree"
@@ -261,7 +260,7 @@ fn render_row(props: &ColumnProps, explorer: &Explorer, row: usize) -> Option<Ht
         >
             <span class="tree-name" translate="no">
                 { if name.is_empty() { "\"\"".into() } else { name } }
-                { for alias.map(|it| html! { <i>{ " " }{ it }</i> }) }
+                { for alias.map(|it| render_extra(Extra::Answers, html! { <i>{ " " }{ it }</i> })) }
             </span>
             { mark }
             <span class="tree-count" hidden={!node.is_directory}>

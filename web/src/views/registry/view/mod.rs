@@ -39,9 +39,6 @@ pub(crate) use value_inspector::ValueInspector;
 use write_log::WriteLog;
 use yew::prelude::*;
 
-/// The size at which a hidden picture is drawn.
-const HIDDEN_PANE_PX: (i32, i32) = (900, 400);
-
 /// Reading the keys takes several queries, so [`Registry::wants_tick`] decides at every tick.
 const SCHEDULE: Schedule = Schedule { version: |_| [now_ms(), 0], ..Schedule::EVERY_MOMENT };
 
@@ -74,12 +71,6 @@ impl PartialEq for ExplorerHandle {
 }
 
 impl ExplorerHandle {
-    /// A hidden picture is drawn again only if keys have come or gone, and not for each write.
-    fn for_picture(&self, is_shown: bool) -> ExplorerHandle {
-        let version = if is_shown { self.version } else { self.state.borrow().names_version };
-        ExplorerHandle { version, ..self.clone() }
-    }
-
     fn action_callback<E>(&self, action: Action) -> Callback<E> {
         let on_action = self.on_action.clone();
         Callback::from(move |_| on_action.emit(action.clone()))
@@ -208,17 +199,17 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
     } else {
         (!registry.has_keys()).then(|| say("Reading the keys\u{2026}"))
     };
-    let other_views = html! {
-        <>
+    let other_views = match view {
+        View::Writes => html! {
             <WriteLog
                 panel={panel.clone()}
                 groups={Rc::clone(&registry.groups)}
                 selected={registry.write.as_ref().map(|write| (write.revision, write.key.clone()))}
                 has_leases={registry.has_leases}
-                is_shown={view == View::Writes}
             />
-            { clients::render_clients(&registry, &panel, view == View::Clients) }
-        </>
+        },
+        View::Clients => clients::render_clients(&registry, &panel),
+        _ => html! { <span hidden=true /> },
     };
     let follow = &registry.follow;
     let followed = follow.step().zip(follow.position()).map(|(step, at)| FollowedStep {

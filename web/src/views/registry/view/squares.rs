@@ -3,6 +3,7 @@
 use super::ExplorerHandle;
 use crate::browser::language::{current_language, say};
 use crate::widgets::ByIdentity;
+use crate::widgets::extras::render_tools;
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_drawing_size;
 use draw::byte_text::display_key;
@@ -30,7 +31,6 @@ const LARGE_FROM_PX: (i32, i32) = (1_100, 480);
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     pub(super) explorer: ExplorerHandle,
-    pub(super) is_shown: bool,
     pub(super) owners: Rc<BTreeMap<Vec<u8>, Vec<u8>>>,
     /// Those of all steps, and the index of the shown one.
     pub(super) closeups: Option<(ByIdentity<Vec<Closeup>>, usize)>,
@@ -44,7 +44,7 @@ pub(super) fn SquaresView(props: &Props) -> Html {
     let explorer = handle.state.borrow();
     let pane = use_node_ref();
     let size = use_drawing_size(&pane);
-    let (width, height) = if props.is_shown { size } else { super::HIDDEN_PANE_PX };
+    let (width, height) = size;
     let scale = if width >= LARGE_FROM_PX.0 && height >= LARGE_FROM_PX.1 { 1.25 } else { 1.0 };
     let namespace = use_state_eq(|| None::<String>);
     let pointed = use_state_eq(|| None::<Rc<[u8]>>);
@@ -55,7 +55,7 @@ pub(super) fn SquaresView(props: &Props) -> Html {
         |(.., is_due)| {
             if *is_due {
                 // Hidden squares do not light up.
-                let now_ms = if props.is_shown { js_sys::Date::now() } else { 0.0 };
+                let now_ms = js_sys::Date::now();
                 squares.borrow_mut().update(explorer.all_keys(), now_ms);
             }
         },
@@ -152,7 +152,7 @@ pub(super) fn SquaresView(props: &Props) -> Html {
     use_effect_with((square, props.on_point.clone()), |(square, tell)| tell.emit(square.clone()));
     let [right, bottom] = [drawing.width, drawing.height].map(format_coordinate);
     html! {
-        <div class="squares bar" hidden={!props.is_shown} data-testid="squares">
+        <div class="squares" data-testid="squares">
             <div
                 ref={pane}
                 class="squares-pane"
@@ -204,10 +204,12 @@ fn render_namespaces(drawing: &Drawing, chosen: &UseStateHandle<Option<String>>)
             <span class="hint" hidden={chosen.is_some()}>
                 { say("Pale: Kubernetes' own namespaces") }
             </span>
-            <select aria-label={say("Namespace")} class="quiet" data-testid="registry-namespace" {onchange}>
-                <option value="" selected={chosen.is_none()}>{ say("All namespaces") }</option>
-                <>{ for drawing.namespaces.iter().take(NAMESPACES_MAX).map(option) }</>
-            </select>
+            { render_tools(&[], html! {
+                <select aria-label={say("Namespace")} data-testid="registry-namespace" {onchange}>
+                    <option value="" selected={chosen.is_none()}>{ say("All namespaces") }</option>
+                    <>{ for drawing.namespaces.iter().take(NAMESPACES_MAX).map(option) }</>
+                </select>
+            }) }
         </span>
     }
 }

@@ -2,6 +2,7 @@
 
 use super::ExplorerHandle;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::extras::render_tools;
 use crate::widgets::size::use_drawing_size;
 use draw::registry::explorer::{Action, Explorer, Metric, Node};
 use draw::registry::resources::Category;
@@ -26,14 +27,13 @@ const METRICS: [(Metric, &str, &str); 3] = [
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     pub(super) explorer: ExplorerHandle,
-    pub(super) is_shown: bool,
 }
 
 #[component]
-pub(super) fn Treemap(Props { explorer: handle, is_shown }: &Props) -> Html {
+pub(super) fn Treemap(Props { explorer: handle }: &Props) -> Html {
     let pane = use_node_ref();
     let size = use_drawing_size(&pane);
-    let (width, height) = if *is_shown { size } else { super::HIDDEN_PANE_PX };
+    let (width, height) = size;
     let is_large = width >= LARGE_FROM_PX.0 && height >= LARGE_FROM_PX.1;
     let percent = if is_large { LARGE_PERCENT } else { 100 };
     let width = width * 100 / percent;
@@ -110,10 +110,8 @@ pub(super) fn Treemap(Props { explorer: handle, is_shown }: &Props) -> Html {
         // The page API describes `registry-bytes` as a toggle.
         let onclick =
             handle.action_callback(Action::SizeBy(if is_on { Metric::Keys } else { metric }));
-        let class = (!is_on).then_some("quiet");
         html! {
             <button
-                {class}
                 aria-pressed={is_on.to_string()}
                 title={say(metric.explanation())}
                 data-testid={testid}
@@ -124,17 +122,19 @@ pub(super) fn Treemap(Props { explorer: handle, is_shown }: &Props) -> Html {
         }
     };
     html! {
-        <div class="treemap bar" hidden={!is_shown}>
+        <div class="treemap">
             { render_breadcrumb(&explorer, handle) }
             <p class="hint treemap-summary">
                 { summary }
                 { " " }
                 <span class="advice">{ advice }</span>
             </p>
-            <div class="treemap-metric" role="group" aria-label={say("Size by")}>
-                <span aria-hidden="true">{ say("Size by") }</span>
-                { for METRICS.map(metric) }
-            </div>
+            { render_tools(&["Size by"], html! {
+                <div class="treemap-metric" role="group" aria-label={say("Size by")}>
+                    <span aria-hidden="true">{ say("Size by") }</span>
+                    { for METRICS.map(metric) }
+                </div>
+            }) }
             <div ref={pane} class="treemap-pane" tabindex="-1" {onkeydown}>
                 <svg
                     viewBox={format!("0 0 {width} {height}")}
@@ -169,9 +169,11 @@ fn render_breadcrumb(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
             _ => format!("/{}", node.name()),
         };
         let path = draw::byte_text::display_key(&node.path);
+        if zoom_out_target(explorer).is_none() {
+            return html! { <b translate="no" data-key={path}>{ name }</b> };
+        }
         html! {
             <button
-                class={zoom_out_target(explorer).is_none().then_some("quiet")}
                 translate="no"
                 data-key={path}
                 onclick={handle.action_callback(Action::Zoom(node))}

@@ -1,5 +1,5 @@
 //! The value inspector: a key's value as YAML and as bytes, its history, and an editor that puts a
-//! changed object into etcd. Hidden tabs stay in the document, because programs read them.
+//! changed object into etcd.
 
 use super::yaml::Yaml;
 use crate::browser::language::{fill, say};
@@ -152,6 +152,34 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
     };
     let can_edit = !yaml.is_empty() && props.on_put.is_some();
     let segment = |segment: &str| html! { <>{ segment }<wbr /></> };
+    let (title, content) = match tab {
+        Tab::Yaml => (
+            say("YAML"),
+            html! {
+                <>
+                    <Yaml yaml={shown.clone()} previous={&props.previous} />
+                    <p class="hint" hidden={shown == yaml}>
+                        { say("The rest is too long to show here.") }
+                    </p>
+                    <p class="hint" hidden={loaded.is_none() || !yaml.is_empty()}>
+                        { say("This value cannot be decoded into an object.") }
+                    </p>
+                </>
+            },
+        ),
+        Tab::Bytes if props.is_masked => (
+            say("Bytes"),
+            html! {
+                <p class="hint">{ say("The bytes of a Secret are hidden until you reveal it.") }</p>
+            },
+        ),
+        Tab::Bytes => (
+            say("Bytes"),
+            loaded.iter().map(|it| html! { <HexDump loaded={Rc::clone(it)} /> }).collect(),
+        ),
+        Tab::History if props.value == SelectedValue::Loading => (say("History"), Html::default()),
+        Tab::History => (say("History"), props.history.clone()),
+    };
     html! {
         <div class="inspected value" data-testid="letter">
             <h2 translate="no">{ for props.name.split_inclusive('/').map(segment) }</h2>
@@ -169,24 +197,18 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
                     { say("Edit") }
                 </button>
             </div>
-            <div
-                class="value-tab" data-figure=""
-                hidden={tab != Tab::Yaml || *is_editing}
-                tabindex="0"
-                role="group"
-                aria-label={say("YAML")}
-            >
-                <Yaml
-                    yaml={shown.clone()}
-                    previous={&props.previous}
-                    is_shown={tab == Tab::Yaml}
-                />
-                <p class="hint" hidden={shown == yaml}>
-                    { say("The rest is too long to show here.") }
-                </p>
-                <p class="hint" hidden={loaded.is_none() || !yaml.is_empty()}>
-                    { say("This value cannot be decoded into an object.") }
-                </p>
+            <div class="value-slot">
+                <div
+                    key={title.to_string()}
+                    class="value-tab"
+                    data-figure=""
+                    hidden={tab == Tab::Yaml && *is_editing}
+                    tabindex="0"
+                    role="group"
+                    aria-label={title.clone()}
+                >
+                    { content }
+                </div>
             </div>
             <div class="value-tab value-editor" hidden={tab != Tab::Yaml || !*is_editing}>
                 <textarea
@@ -208,32 +230,6 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
                     </button>
                     <button onclick={show(Tab::Yaml, false)}>{ say("Cancel") }</button>
                 </div>
-            </div>
-            <div
-                class="value-tab" data-figure=""
-                hidden={tab != Tab::Bytes}
-                tabindex="0"
-                role="group"
-                aria-label={say("Bytes")}
-            >
-                <p class="hint" hidden={!props.is_masked}>
-                    { say("The bytes of a Secret are hidden until you reveal it.") }
-                </p>
-                {
-                    for loaded
-                        .iter()
-                        .filter(|_| !props.is_masked)
-                        .map(|loaded| html! { <HexDump loaded={Rc::clone(loaded)} /> })
-                }
-            </div>
-            <div
-                class="value-tab" data-figure=""
-                hidden={tab != Tab::History || props.value == SelectedValue::Loading}
-                tabindex="0"
-                role="group"
-                aria-label={say("History")}
-            >
-                { props.history.clone() }
             </div>
         </div>
     }

@@ -3,6 +3,7 @@
 
 use super::RegistryController;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::extras::render_tools;
 use crate::widgets::size::use_size;
 use draw::plural;
 use draw::registry::ROOT;
@@ -39,7 +40,6 @@ pub(super) struct Props {
     /// The revision and key of the selected write.
     pub(super) selected: Option<(i64, String)>,
     pub(super) has_leases: bool,
-    pub(super) is_shown: bool,
 }
 
 #[component]
@@ -107,16 +107,18 @@ pub(super) fn WriteLog(props: &Props) -> Html {
         }
     };
     html! {
-        <div class="write-log bar" hidden={!props.is_shown}>
-            <button
-                class="write-leases quiet"
-                title={say("Also show lease renewals, the heartbeats of nodes and control plane components")}
-                aria-pressed={props.has_leases.to_string()}
-                data-testid="registry-leases"
-                onclick={panel.update_callback(|it, _: MouseEvent| it.toggle_leases())}
-            >
-                { say("Leases") }
-            </button>
+        <div class="write-log">
+            { render_tools(&[], html! {
+                <button
+                    class="write-leases"
+                    title={say("Also show lease renewals, the heartbeats of nodes and control plane components")}
+                    aria-pressed={props.has_leases.to_string()}
+                    data-testid="registry-leases"
+                    onclick={panel.update_callback(|it, _: MouseEvent| it.toggle_leases())}
+                >
+                    { say("Leases") }
+                </button>
+            }) }
             <div
                 ref={list}
                 class={

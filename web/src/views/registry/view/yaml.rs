@@ -14,8 +14,6 @@ pub(super) struct Props {
     pub(super) yaml: AttrValue,
     /// Empty if there was none, or it is unknown.
     pub(super) previous: AttrValue,
-    /// Scrolling has no effect on a hidden element.
-    pub(super) is_shown: bool,
 }
 
 /// Its parent scrolls, and must be positioned.
@@ -27,7 +25,7 @@ pub(super) fn Yaml(props: &Props) -> Html {
         sections(yaml, previous)
     });
     // Only once, so that an object that keeps changing can be read.
-    use_effect_with((node.clone(), props.is_shown && !props.previous.is_empty()), |(node, _)| {
+    use_effect_with((node.clone(), !props.previous.is_empty()), |(node, _)| {
         let scroll = |text: Element| {
             let change = text.query_selector("mark").ok()??.dyn_into::<HtmlElement>().ok()?;
             text.parent_element()?.set_scroll_top(change.offset_top() - CONTEXT_PX);

@@ -9,6 +9,7 @@ use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, use_report};
 use crate::session::query::Query;
 use crate::views::ViewContext;
+use crate::widgets::extras::render_tools;
 use crate::widgets::save_picture::{Format, save_picture};
 pub(crate) use diagram::SequenceView;
 use draw::sequence::ZOOMS;
@@ -22,7 +23,6 @@ use yew::prelude::*;
 pub(crate) struct Props {
     session: SessionHandle,
     epoch: u64,
-    is_shown: bool,
     /// Kubernetes' constant requests would push an election out of view within a second.
     prefers_elections: bool,
 }
@@ -58,7 +58,7 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
     let zoom = use_state(|| 0);
     let chosen = use_state(|| None);
     let elections_only = chosen.unwrap_or(props.prefers_elections);
-    let query = props.is_shown.then(|| ShownMessages { session: session.clone(), elections_only });
+    let query = Some(ShownMessages { session: session.clone(), elections_only });
     let sequence =
         use_report(session, props.epoch, Schedule::EVERY_MOMENT, query).report.unwrap_or_default();
     let shows_experiment = use_state_eq(|| false);
@@ -97,26 +97,32 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
     });
     let export = |_| save_picture(Format::Svg);
     html! {
-        <div class="sequence-tab bar">
-            <div class="sequence-controls quiet">
-                <div class="group" role="group" aria-label={say("Messages shown")}>
-                    { filter(render_label(say("All messages"), say("All")), "sequence-all", false) }
-                    { filter(html! { say("Elections") }, "sequence-elections", true) }
+        <div class="sequence-tab">
+            { render_tools(&[], html! {
+                <div class="sequence-controls">
+                    <div class="group" role="group" aria-label={say("Messages shown")}>
+                        { filter(render_label(say("All messages"), say("All")), "sequence-all", false) }
+                        { filter(html! { say("Elections") }, "sequence-elections", true) }
+                    </div>
+                    <div class="group">
+                        { zoom_button("\u{2212}", say("Zoom out"), "sequence-zoom-out", -1) }
+                        { zoom_button("+", say("Zoom in"), "sequence-zoom-in", 1) }
+                    </div>
+                    <button class="borderless" data-testid="sequence-export" onclick={export}>
+                        { render_label(say("Export SVG"), "SVG".into()) }
+                    </button>
+                    <button
+                        hidden={session.state().params.is_attached}
+                        data-testid="elections-open"
+                        onclick={show_experiment.reform(|_| true)}
+                    >
+                        { render_label(
+                            fill("Run {0} elections", &[&RUNS]).into(),
+                            fill("{0} elections", &[&RUNS]).into(),
+                        ) }
+                    </button>
                 </div>
-                <div class="group">
-                    { zoom_button("\u{2212}", say("Zoom out"), "sequence-zoom-out", -1) }
-                    { zoom_button("+", say("Zoom in"), "sequence-zoom-in", 1) }
-                </div>
-                <button class="borderless" data-testid="sequence-export" onclick={export}>
-                    { render_label(say("Export SVG"), "SVG".into()) }
-                </button>
-                <button
-                    data-testid="elections-open"
-                    onclick={show_experiment.reform(|_| true)}
-                >
-                    { render_label(fill("Run {0} elections", &[&RUNS]).into(), fill("{0} elections", &[&RUNS]).into()) }
-                </button>
-            </div>
+            }) }
             <SequenceView {sequence} zoom={*zoom} {on_seek} />
             <Elections
                 session={session.clone()}
@@ -128,8 +134,8 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
     }
 }
 
-pub(crate) fn render(ViewContext { session, state, is_shown, .. }: ViewContext<'_>) -> Html {
+pub(crate) fn render(ViewContext { session, state, .. }: ViewContext<'_>) -> Html {
     let prefers_elections =
         state.params.options.kubernetes && state.diagram.stable_frame.members.len() > 1;
-    html! { <SequenceTab epoch={session.epoch()} {session} {is_shown} {prefers_elections} /> }
+    html! { <SequenceTab epoch={session.epoch()} {session} {prefers_elections} /> }
 }

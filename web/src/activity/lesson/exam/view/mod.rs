@@ -16,6 +16,8 @@ use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
 use crate::browser::{language, now_ms};
 use crate::widgets::ByIdentity;
+use crate::widgets::menu::render_menu;
+use crate::widgets::render_if;
 use draw::wording::format_minutes;
 use frame::Lesson;
 use gloo::timers::callback::Interval;
@@ -81,14 +83,10 @@ pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                         hands_in={!is_grading}
                         {is_unsettled}
                     />
+                    { render_if(attempt.started_ms.is_some(), || {
+                        render_task_menu(page, &attempt.tasks[..exam.tasks.len()], position, *is_grading)
+                    }) }
                 </div>
-                { render_task_list(
-                    page,
-                    &attempt.tasks[..exam.tasks.len()],
-                    position,
-                    attempt.started_ms.is_some(),
-                    *is_grading,
-                ) }
             </div>
             { render_status(props, run) }
             <div class="lesson-page">
@@ -96,7 +94,11 @@ pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                     { content }
                 </div>
             </div>
-            <div class="lesson-actions" data-end={(phase != "running").to_string()}>
+            <div
+                class="lesson-actions"
+                hidden={phase == "running" && props.is_compact()}
+                data-end={(phase != "running").to_string()}
+            >
                 { actions }
             </div>
             if attempt.ended_ms.is_some() {
@@ -203,11 +205,10 @@ fn render_task(
     }
 }
 
-fn render_task_list(
+fn render_task_menu(
     page: &ActivityHandle,
     tasks: &[TaskAttempt],
     position: usize,
-    is_started: bool,
     is_grading: bool,
 ) -> Html {
     let entry = |(at, task): (usize, &TaskAttempt)| {
@@ -234,11 +235,8 @@ fn render_task_list(
             </li>
         }
     };
-    html! {
-        <ol class="exam-tasks" aria-label={say("Tasks")} hidden={!is_started}>
-            { for tasks.iter().enumerate().map(entry) }
-        </ol>
-    }
+    let list = html! { <ol class="exam-tasks">{ for tasks.iter().enumerate().map(entry) }</ol> };
+    render_menu("exam-tasks", say("Tasks"), say("Go to another task"), list)
 }
 
 fn render_actions(page: &ActivityHandle, exam: &Exam, attempt: &Attempt, position: usize) -> Html {
@@ -269,7 +267,7 @@ fn render_actions(page: &ActivityHandle, exam: &Exam, attempt: &Attempt, positio
             </button>
             <button
                 key="next"
-                class="primary wide"
+                class="primary wide next-task"
                 hidden={is_last}
                 data-testid="exam-next"
                 onclick={page.callback(ExamRequest::SwitchTask(next))}

@@ -7,8 +7,8 @@ use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::user::{enter_ok, wait_for_leader, wait_for_new_leader};
 
 /// The query and the fragment of the link in a field.
-fn read_link(lab: &LabPage, testid: &str) -> String {
-    let link = lab.eval(&format!("return document.querySelector('{}').value", testid(testid)));
+fn read_link(lab: &LabPage, field: &str) -> String {
+    let link = lab.eval(&format!("return document.querySelector('{}').value", testid(field)));
     let link = link.as_str().expect("a link");
     link[link.find('?').expect("a query")..].into()
 }

@@ -191,7 +191,7 @@ impl<A> Update<'_, A> {
     pub(crate) fn report_full_storage(&mut self) {
         self.state.reduce(PageEvent::StorageFull(fill(
             "The browser's storage is full or blocked, so only this tab has your latest \
-                 progress. The library can save it to a file.",
+                 progress. You can save it to a file under Lessons.",
             &[],
         )));
     }

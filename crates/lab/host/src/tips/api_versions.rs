@@ -74,6 +74,14 @@ fn v2_command_tip(case: &FinishedLine<'_>) -> Option<Tip> {
         }
         _ => return None,
     };
+    if case.report.is_some_and(|report| report.api.as_deref() == Some("2")) {
+        let tip = fill(
+            "From 3.6 on, etcdctl has only API v3 and ignores ETCDCTL_API=2. {0} needs an older \
+             release.",
+            &[&name],
+        );
+        return Some(offer_v2(case, tip));
+    }
     let translated = v3_equivalent(&case.etcdctl_call()?).and_then(|it| case.with_arguments(&it));
     Some(offer_v2(case, tip).offer(translated))
 }

@@ -57,14 +57,17 @@ fn render_lead(props: &Props, step: &LessonStep, run: &Run) -> Html {
     } else {
         "link-like lead"
     };
-    let terminal = (props.is_small && is_typed && run.phase == Phase::Open).then(|| {
-        page.render_button(
-            say("Open the terminal"),
-            class,
-            "lesson-terminal",
-            Event::Show(Pane::Console),
-        )
-    });
+    // A bet's answers need the room.
+    let awaits_bet = step.prediction.is_some() && run.predicted.is_none() && run.can_bet();
+    let terminal =
+        (props.is_small && is_typed && run.phase == Phase::Open && !awaits_bet).then(|| {
+            page.render_button(
+                say("Open the terminal"),
+                class,
+                "lesson-terminal",
+                Event::Show(Pane::Console),
+            )
+        });
     let lead = lead.map(|label| {
         page.render_button(label, "primary lead lesson-onward", "lesson-lead", LessonEvent::Lead)
     });

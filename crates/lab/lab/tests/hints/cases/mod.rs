@@ -160,6 +160,10 @@ pub(crate) const APIS: &[Case] = &[
             "ETCDCTL_API=3 etcdctl get k",
         )
     },
+    Case {
+        profile: "3.7",
+        ..case("ETCDCTL_API=2 etcdctl set k v", "ignores ETCDCTL_API=2", "etcdctl put k v")
+    },
     case_in_3_5("etcdctl set k v", "etcdctl put KEY VALUE", "etcdctl put k v"),
     case_in_3_5("ETCDCTL_API=2 etcdctl put k v", "API v3", "etcdctl put k v"),
 ];

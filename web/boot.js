@@ -315,7 +315,7 @@ function acceptLessons(event) {
   if (event.type === 'dragover') return event.preventDefault();
   const entries = items.map((item) => item.webkitGetAsEntry() ?? item.getAsFile());
   // The Teach page reads zip files of results, and passes on those with lessons.
-  const names = document.querySelector('.teach-cards') ? /\.toml$/i : /\.(toml|zip)$/i;
+  const names = document.querySelector('[data-takes-results=true]') ? /\.toml$/i : /\.(toml|zip)$/i;
   if (!entries.some((entry) => entry.isDirectory || names.test(entry.name))) return;
   event.preventDefault();
   event.stopPropagation();

@@ -15,7 +15,7 @@ const STAGES = [
   ['.explanation-picture', '.explanation-head, .figure'],
   ['.comparison', ':scope > *'],
   ['.registry[data-picture]', '.registry-title, .key-tree, .squares-pane, .treemap, :is(.is-following, .has-key) .registry-aside'],
-  ['.pane.cluster', '.stage-head, .views, .details > .tab'],
+  ['.pane.cluster', '.stage-head, .views, .tab-slot > .tab'],
 ];
 // Controls, and hints about them. A table has buttons that are a part of the picture.
 const OMITTED = `
@@ -335,7 +335,7 @@ async function drawPicture(prefersTab) {
   const find = (/** @type {string} */ css, /** @type {ParentNode} */ root = document) => [...root.querySelectorAll(css)].filter(isShown);
   const [stageCss, partsCss] = STAGES.find(([css]) => find(css).length) ?? STAGES[0];
   const [stage] = find(stageCss);
-  const tabs = prefersTab && !stage?.matches('[data-slide]') ? find('.details > .tab') : [];
+  const tabs = prefersTab && !stage?.matches('[data-slide]') ? find('.tab-slot > .tab') : [];
   const parts = tabs.length || !stage ? tabs : find(partsCss, stage);
 
   const ids = { next: 1 };

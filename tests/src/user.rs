@@ -95,6 +95,15 @@ pub fn wait_for_leader(lab: &LabPage) -> String {
     lab.find(leading).attribute("data-name").expect("a name")
 }
 
+/// Waits until the cluster has a leader, whichever view is shown, and returns its name.
+pub fn wait_for_elected(lab: &LabPage) -> String {
+    let leader = |state: &serde_json::Value| {
+        let leader = state["members"].as_array()?.iter().find(|it| it["role"] == "leader")?;
+        leader["name"].as_str().map(str::to_owned)
+    };
+    leader(&lab.wait_for("a leader", |state| leader(state).is_some())).expect("it was found")
+}
+
 /// Waits until the diagram shows a leader other than `gone`, and returns its name.
 pub fn wait_for_new_leader(lab: &LabPage, gone: &str) -> String {
     let leading = format!(

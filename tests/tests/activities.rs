@@ -102,14 +102,24 @@ fn the_playground_and_the_drills_never_show_an_exams_cluster() {
     lab.wait_until("the task", || location(&lab).ends_with("task=quota"));
     lab.exec_api("echo exam > /tmp/mine");
     let exam = location(&lab);
-    for button in ["playground-button", "drills-button"] {
-        lab.id(button).and(":enabled").click();
-        assert_eq!(lab.exec_api("cat /tmp/mine").1, "playground\n", "{button}");
-        assert!(location(&lab).starts_with("?seed=9"), "{button}");
+    let resume = || {
         lab.id("exam-resume").and(":enabled").click();
-        assert_eq!(lab.exec_api("cat /tmp/mine").1, "exam\n", "{button}");
+        assert_eq!(lab.exec_api("cat /tmp/mine").1, "exam\n");
         assert_eq!(location(&lab), exam);
-    }
+    };
+    lab.id("playground-button").and(":enabled").click();
+    assert_eq!(lab.exec_api("cat /tmp/mine").1, "playground\n");
+    assert!(location(&lab).starts_with("?seed=9"));
+    resume();
+
+    lab.id("drills-button").and(":enabled").click();
+    lab.id("drill-next").click();
+    lab.id("drill-goals").wait();
+    assert_eq!(lab.exec_api("test -e /tmp/mine").0, 1);
+    lab.id("playground-button").and(":enabled").click();
+    assert_eq!(lab.exec_api("cat /tmp/mine").1, "playground\n");
+    resume();
+
     // The address names the exam at every moment of a switch.
     lab.eval(
         "window.addresses = new Set(); setInterval(() => addresses.add(location.search.slice(0, 9)), 5)",
@@ -274,16 +284,16 @@ struct Tab {
 /// Performs a step in tab number `at`. Damage is a reset, and an update is tested on its own.
 fn perform(lab: &LabPage, at: usize, tab: &mut Tab, step: Step) -> Value {
     let script = match (step, tab.task) {
-        (Step::OpenPlayground, _) => "await tab.find('playground-button').click()".into(),
-        (Step::OpenLesson, _) => "await tab.find('teach-button').click(); await tab.find('lessons-button').click();
-            await tab.find('lesson-v1').click(); await until('v1', () => tab.find('[data-lesson=v1]'))"
+        (Step::OpenPlayground, _) => "await tab.click('playground-button')".into(),
+        (Step::OpenLesson, _) => "await tab.click('teach-button'); await tab.click('lessons-button');
+            await tab.click('lesson-v1'); await until('v1', () => tab.find('[data-lesson=v1]'))"
             .into(),
-        (Step::OpenDrill, _) => "await tab.find('drills-button').click()".into(),
+        (Step::OpenDrill, _) => "await tab.click('drills-button')".into(),
         (Step::OpenTask { attempt, task }, shown) => {
             let seed = SEEDS[attempt];
             let (id, number) = TASKS[task];
             let open = if shown.is_some_and(|(shown, _)| shown == seed) {
-                format!("await tab.find('exam-task-{number}').click()")
+                format!("await tab.click('exam-task-{number}')")
             } else {
                 format!("await tab.load((it) => it.href = base + '?exam=cka&seed={seed}&task={id}')")
             };
@@ -299,7 +309,7 @@ fn perform(lab: &LabPage, at: usize, tab: &mut Tab, step: Step) -> Value {
              await tab.window.etcdlab.act({{kind: 'speed', value: 1}})",
             json!(solution(seed, TASKS[task].0))
         ),
-        (Step::DamageTask | Step::ResetTask, Some(_)) => "await tab.find('lesson-reset-step').click()".into(),
+        (Step::DamageTask | Step::ResetTask, Some(_)) => "await tab.click('lesson-reset-step')".into(),
         (Step::Reload, _) => "await tab.load((it) => it.reload())".into(),
         (Step::FillStorage, _) => "for (let size = 1 << 23, n = 0; size >= 1; n++) {
               try { localStorage[`junk${n}-${Date.now()}`] = 'x'.repeat(size) } catch { size >>= 1 }

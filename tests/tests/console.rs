@@ -356,7 +356,7 @@ fn the_console_follows_output_until_the_user_scrolls_up(lab: &LabPage) {
 #[test]
 fn output_of_any_length_is_shown_with_its_status() {
     let lab = LabPage::start();
-    lab.open("");
+    lab.open("?seed=1");
     wait_for_leader(&lab);
     for check in [
         the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output,
@@ -374,7 +374,7 @@ fn output_of_any_length_is_shown_with_its_status() {
 #[test]
 fn input_and_output_wrap_at_the_left_edge_and_only_tables_scroll_sideways() {
     let lab = LabPage::start();
-    lab.open("");
+    lab.open("?seed=1");
     wait_for_leader(&lab);
     lab.id("try-command").click();
     lab.wait_until("the suggestion in the line", || input_text(&lab) == "etcdctl put name Alice");

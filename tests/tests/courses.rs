@@ -119,8 +119,9 @@ fn dropped_lessons_are_checked_by_file_and_line_and_can_be_tried() {
     lab.id("course-open").click();
     pass_first_step(&lab);
     lab.reload();
-    lab.id("lesson-unfold").click();
-    assert!(lab.id("lesson-text").text().contains("Dropped."));
+    lab.find("[data-passed=true]").wait();
+    lab.id("lesson-reset-step").click();
+    lab.id("lesson-text").wait_for_text("Dropped.");
     lab.assert_clean();
 }
 

@@ -175,10 +175,10 @@ fn a_lookup_hides_its_answer_and_takes_it_in_a_field() {
     wait_for_goals(&lab);
     assert!(!lab.id("stage").text().contains("is the leader"));
 
-    let leader = lab.find("[data-testid=member][data-role=leader]").attribute("data-name");
+    let leader = etcd_lab_tests::user::wait_for_elected(&lab);
     enter_ok(&lab, "etcdctl endpoint status --cluster");
     lab.id("lesson-answer").click();
-    lab.type_keys(TypingData::from(leader.expect("a leader").as_str()) + Key::Enter);
+    lab.type_keys(TypingData::from(leader.as_str()) + Key::Enter);
     lab.wait_until("the pass", || has_passed(&lab));
     assert!(lab.id("drill").text().contains("without help"));
     lab.assert_clean();

@@ -184,7 +184,7 @@ fn a_touch_screen_gets_the_plain_editor_at_the_top_of_the_file() {
     let lab = LabPage::start();
     lab.resize(390, 844);
     lab.call_cdp("Emulation.setTouchEmulationEnabled", json!({"enabled": true}));
-    lab.open("");
+    lab.open("?seed=1");
     wait_for_leader(&lab);
     lab.exec_api("seq 200 > f");
     open_editor(&lab, "vi f");

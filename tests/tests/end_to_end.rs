@@ -44,6 +44,7 @@ fn assert_healed(lab: &LabPage) {
     enter_ok(lab, "lab settle");
     lab.wait_for("equal commit indexes", has_equal_commits);
     assert_value(lab, &MEMBERS, "name", "Carol");
+    lab.id("side-members").dispatch_click();
     lab.wait_until("equal rows in the table of members", || {
         let rows = member_table(lab);
         rows.len() == 3 && rows.iter().all(|row| row[3..7] == rows[0][3..7])
@@ -262,7 +263,7 @@ fn invalid_url_parameters_are_reported_and_the_lab_still_runs() {
     for error_text in [
         "members=99 is not a number from 1 to 7; using 3.",
         "seed=x is not a whole number; using seed 1.",
-        "profile=9 is not known (3.3, 3.4, 3.5, 3.6, 3.7); using 3.4.",
+        "profile=9 is not known (3.3, 3.4, 3.5, 3.6, 3.7); using 3.7.",
         "workers=many is neither 0 nor 1; using 1.",
     ] {
         assert!(banner.contains(error_text), "{error_text} is not in: {banner}");
@@ -338,7 +339,7 @@ fn an_old_browser_is_told_which_releases_the_lab_needs() {
 fn on_a_phone_nothing_is_wider_than_the_screen_and_the_console_can_be_used() {
     let lab = LabPage::start_animated();
     lab.resize(390, 844);
-    lab.open("");
+    lab.open("?seed=1");
     let first = wait_for_leader(&lab);
     let fits = || {
         let widths = lab.eval("return [document.scrollingElement.scrollWidth, innerWidth]");

@@ -68,6 +68,9 @@ fn visit(lab: &LabPage, host: &MockHost, navigation: &str, script: &str) -> Valu
              await until(() => window.etcdlab);
              await etcdlab.ready;
              {script};
+             await new Promise(requestAnimationFrame);
+             await until(() => document.querySelector('[data-testid=side-events]'));
+             document.querySelector('[data-testid=side-events]').click();
              await until(() => document.querySelector('[data-testid=event-log]'));
              return [await etcdlab.traceHash(), await etcdlab.link({{moment: true}})];
          }})()"

@@ -50,8 +50,8 @@ fn a_lesson_opens_it_with_a_prefix_and_every_tab_stays_in_sight() {
     lab.resize(1366, 768);
     lab.open("?lesson=w5");
     lab.wait_until("the tombstone", || lab.find(version_selector("/stock/kiwis", 5)).count() == 1);
-    let prefix = lab.eval("return document.querySelector('[data-testid=history-prefix]').value");
-    assert_eq!(prefix, json!("/stock/"));
+    lab.id("add-tools").click();
+    assert_eq!(lab.id("history-prefix").value(), "/stock/");
     lab.open("?seed=1");
     for (width, height) in [(1366, 768), (390, 844), (320, 568)] {
         lab.resize(width, height);

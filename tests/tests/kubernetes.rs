@@ -44,10 +44,7 @@ fn course_notes_api_server_repair_and_backup_restore_work() {
     lab.wait_until("both workers", || {
         lab.find("[data-testid=kube-node][data-tone=good]").count() == 2
     });
-    assert_eq!(
-        lab.eval("return document.querySelector('[data-testid=kill-leader]').offsetWidth"),
-        0
-    );
+    assert!(!lab.id("kill-leader").exists());
     lab.act(json!({"kind": "speed", "value": "max"}));
     assert_outputs(
         &lab,

@@ -96,7 +96,7 @@ fn check_entry(before: &Membership, after: &Membership, context: &str) {
 
 #[test]
 fn a_change_without_a_quorum_waits_in_the_log_until_one_is_back() {
-    let mut run = start(SessionOptions::default(), &[]);
+    let mut run = start(SessionOptions::with_profile("3.4"), &[]);
     assert_eq!(membership(&run).entry, None);
     let titles = |run: &InProcess| {
         let steps = membership(run).entry.expect("a change").steps;

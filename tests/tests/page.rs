@@ -271,7 +271,8 @@ fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
         lab.find("dialog[open] [data-testid=cheats-search]").count() == 1
     });
     lab.open("");
-    lab.wait_until("all of it", || lab.id("event-log").count() == 1);
+    lab.id("side-events").click();
+    lab.id("event-log").wait();
     assert_eq!(lab.find(problem).count(), 0);
 }
 

@@ -83,7 +83,7 @@ fn less_pages_and_searches_but_a_script_does_not_wait_for_it() {
 fn long_help_and_wide_tables_can_be_read_in_a_larger_font() {
     let lab = open();
     let number = |script: String| lab.eval(&format!("return {script}")).as_f64().expect("a number");
-    enter_ok(&lab, "etcdctl get --help");
+    enter_ok(&lab, "etcdctl --help");
     let offset =
         format!("document.querySelector('li.block:last-child').offsetTop - {SCREEN}.scrollTop");
     lab.wait_until("the beginning", || number(offset.clone()).abs() < 2.0);

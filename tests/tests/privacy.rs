@@ -376,7 +376,9 @@ fn the_terminal_hides_exactly_what_is_read_without_echo() {
         ("ETCDCTL_API=2 etcdctl --username root ls", true),
         ("echo 'Password:'; cat", false),
     ] {
-        visitor.run = replay(&SessionLog { end_us: 3_000_000, ..SessionLog::default() });
+        let options =
+            SessionOptions::with_profile(if line.contains("API=2") { "3.4" } else { "3.7" });
+        visitor.run = replay(&SessionLog { options, end_us: 3_000_000, ..SessionLog::default() });
         visitor.enter(line);
         assert!(visitor.run.lab().prompt(HOST).1.is_reading, "{line}");
         assert_eq!(visitor.run.lab().is_input_hidden(HOST), is_hidden, "{line}");

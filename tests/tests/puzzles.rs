@@ -111,6 +111,8 @@ fn moves_survive_undo_a_reload_and_a_visit_to_the_playground_and_fit_in_a_link()
     lab.id("library-puzzle-first-election").click();
     lab.find("[data-puzzle=first-election][data-verdict=open]").wait();
     lab.eval("history.back()");
+    lab.id("library-puzzle-first-election").wait_until_visible();
+    lab.eval("history.back()");
     wait_for_moves(&lab, first.len());
     click_move(&lab, last);
     lab.find("[data-verdict=won]").wait();

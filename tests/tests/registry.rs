@@ -119,8 +119,8 @@ fn a_deployment_appears_as_writes_by_several_components() {
     lab.wait_until("a tile for each node", || {
         lab.find("[data-name='minions/node01']").count() == 1
     });
-    assert_eq!(selected().as_deref(), Some("/registry/minions/"));
     lab.id("registry-paths").click();
+    assert_eq!(selected().as_deref(), Some("/registry/minions/"));
     // It cannot take the focus until it has been drawn.
     let focus = "const tree = document.querySelector('[data-testid=registry-tree]');
                  tree.focus(); return document.activeElement === tree";

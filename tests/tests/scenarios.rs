@@ -163,6 +163,7 @@ fn the_library_names_an_unknown_incident_and_keeps_drills_to_a_topic() {
             .contains("There is no incident nothing")
     );
     lab.id("library-drills").click();
+    lab.id("drill-choose").click();
     until_shown(&lab, "[data-testid=library-topic-certificates]");
     lab.id("library-topic-certificates").click();
     let of_topic = ":is([data-drill^=cert-], [data-drill^=tls-])";

@@ -56,7 +56,7 @@ fn the_scene_picker_opens_other_clusters_and_restarts_them() {
     page.find("[data-testid=door-members] option[value='5']").click();
     page.id("new-cluster").click();
     members(5);
-    assert_eq!(address(), "?seed=12&members=5&profile=3.4");
+    assert_eq!(address(), "?seed=12&members=5&profile=3.7");
     page.id("door-button").click();
     page.id("scene-lost-quorum").click();
     page.wait_until("what it is about", || page.id("scene").count() == 1);

@@ -20,7 +20,6 @@ const PRESSES_MAX: usize = 120;
 /// Saves the picture through a menu, and evaluates `read` on the promise of its `blob`.
 fn save(lab: &LabPage, menu: &str, format: &str, read: &str) -> Value {
     lab.eval("window.saved = null; URL.createObjectURL = (blob) => ((saved = blob), 'data:,')");
-    lab.find(format!("[data-testid={menu}-picture]")).click();
     lab.find(format!("[data-testid={menu}-picture-{format}]")).click();
     lab.wait_until("the file", || lab.eval("return saved !== null") == true);
     lab.await_promise(read, vec![])

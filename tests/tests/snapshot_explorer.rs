@@ -63,14 +63,21 @@ fn a_snapshot_opens_with_its_secrets_masked_and_leaves_the_session_alone() {
     let page = || lab.eval("return document.body.innerHTML").to_string();
     let exposes = || [PASSWORD, PASSWORD_BASE64].map(|secret| page().contains(secret));
     lab.wait_until("the Secret", || page().contains("kind: Secret"));
+    assert_eq!(exposes(), [false; 2]);
+    lab.id("letter-tab-history").click();
     lab.wait_until("its revisions", || {
         lab.find(format!("{} li", testid("snapshot-revisions"))).count() == 2
     });
     assert_eq!(exposes(), [false; 2]);
-    lab.id("snapshot-reveal").click();
-    lab.wait_until("the revealed Secret", || exposes() == [true; 2]);
-    lab.id("snapshot-reveal").click();
-    lab.wait_until("the masked Secret", || exposes() == [false; 2]);
+    // The YAML has the password in base64, and the bytes have it as it is.
+    for (tab, revealed) in [("letter-tab-yaml", 1), ("letter-tab-bytes", 0)] {
+        lab.id(tab).click();
+        assert_eq!(exposes(), [false; 2], "{tab}");
+        lab.id("snapshot-reveal").click();
+        lab.wait_until("the revealed Secret", || exposes()[revealed]);
+        lab.id("snapshot-reveal").click();
+        lab.wait_until("the masked Secret", || exposes() == [false; 2]);
+    }
 
     let file = sample_database();
     open_snapshot(&lab, &file[..file.len() - 100], "open");
@@ -108,7 +115,7 @@ fn a_compressed_snapshot_opens_and_the_filter_points_to_deleted_keys() {
     lab.find(format!("{keys} {}", testid("registry-filter"))).fill("gone");
     lab.wait_until("the hint", || lab.find(&keys).text().contains("Choose With history"));
     lab.id("snapshot-scope-history").click();
-    lab.wait_until("the deleted key", || lab.find(format!("{keys} .tree-row")).count() > 0);
+    lab.find(format!("{keys} [data-testid=treemap] [data-name=gone]")).wait();
     lab.assert_clean();
 }
 

@@ -131,7 +131,6 @@ fn the_diagram_and_console_have_enough_space_at_any_size_and_zoom() {
     let lab = LabPage::start();
     lab.open("?seed=1");
     wait_for_leader(&lab);
-    lab.id("invite-close").click();
     // Phones, tablets, laptops and projectors, in portrait and landscape. 683 x 384 is a laptop at
     // 200% zoom.
     for (width, height) in sample(
@@ -232,13 +231,14 @@ fn a_lessons_key_filter_is_cleared_when_its_step_is_left() {
     lab.type_keys("name");
     let status = || lab.id("keys-status").text();
     lab.wait_until("the matching keys", || status().starts_with("1 of 6 keys in m"));
-    let prefix = || lab.eval("return document.querySelector('[data-testid=keys-prefix]').value");
+    let prefix = || lab.id("keys-prefix").eval("return it?.value");
     // Either leave the lesson or switch to the lesson list.
     for way in ["lesson-leave", "lessons-button"] {
-        lab.open("?lesson=v1");
-        lab.wait_until("the lesson's keys", || lab.id("keys-prefix").count() == 1);
-        lab.wait_until("its filter", || prefix() != json!(""));
+        lab.open("?lesson=v1&step=get");
+        lab.id("keys-status").wait_for_text("1 of 1 key");
         lab.id(way).click();
+        lab.id("playground-button").click();
+        lab.id("side-keys").click();
         lab.wait_until("no filter", || prefix() == json!(""));
     }
     lab.assert_clean();
@@ -324,7 +324,7 @@ fn a_write_is_replayed_in_order_without_blocking_the_console() {
     lab.wait_until("the replay again", || lab.find(".picture .payload.request").count() == 1);
     assert_eq!(enter_ok(&lab, "echo now"), "now\n");
     lab.wait_until("the present", || {
-        lab.find(".picture .call.ok, [data-testid=again]:disabled").count() == 2
+        lab.find(".picture .call.ok").count() == 1 && !lab.id("again").exists()
     });
     // A membership change is replayed too, and then its effect on quorum stays.
     // A step is too short to poll for on a busy machine, so record the gauge during the first.
@@ -412,11 +412,7 @@ fn a_demonstration_is_shown_with_a_remote() {
         lab.wait_until(step, || at(step) && is_ready());
     }
     assert!(lab.id("present-bar").text().contains("Step 2 of 3"));
-    assert_eq!(
-        lab.find("[data-testid=again]:disabled").count(),
-        1,
-        "the election is not replayed again"
-    );
+    assert!(!lab.id("again").exists(), "the election is not replayed again");
     lab.type_keys(Key::Escape);
     lab.wait_until("the page", || lab.find("[data-presenting=false]").count() == 1);
     lab.assert_clean();
@@ -438,7 +434,8 @@ fn the_layout_does_not_shift_and_no_message_is_drawn_twice() {
     lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source }));
     lab.open("");
     wait_for_leader(&lab);
-    lab.wait_until("both invitations", || lab.id("invite").count() + lab.id("offer").count() == 2);
+    lab.id("welcome-story").wait();
+    lab.id("try-command").wait();
     assert_eq!(lab.eval("return window.tops.length"), json!(1));
     // At `auto` speed, the request and the response are each animated once.
     lab.act(json!({"kind": "speed", "value": "auto"}));

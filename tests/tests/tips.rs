@@ -30,11 +30,11 @@ fn a_v2_command_opens_its_cluster_and_the_way_back_survives_a_reload() {
     enter_line(&lab, "ETCDCTL_API=2 etcdctl set /name Alice");
     click_newest(&lab, "tip-open");
     wait_for_output(&lab, "Alice\n");
-    assert_eq!(enter_ok(&lab, "etcdctl get /mine"), "");
+    assert_eq!(enter_ok(&lab, "ETCDCTL_API=3 etcdctl get /mine"), "");
 
     lab.reload();
     lab.id("way-back").click();
-    wait_for_output(&lab, "invalid json");
+    wait_for_output(&lab, "unknown command");
     assert_eq!(enter_ok(&lab, "etcdctl get /mine"), "/mine\nkept\n");
     lab.id("way-back-close").click();
     lab.id("way-back").wait_until_gone();
@@ -90,7 +90,7 @@ fn the_registry_tab_downloads_kubernetes_when_pointed_at_and_opens_it() {
 #[test]
 fn the_cluster_menu_switches_v2_on() {
     let lab = LabPage::start();
-    lab.open("?seed=1");
+    lab.open("?seed=1&profile=3.5");
     lab.id("door-button").click();
     lab.wait_until("the switch", || lab.find("[data-testid=door-v2]:enabled").count() == 1);
     lab.id("door-v2").click();

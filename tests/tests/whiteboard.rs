@@ -159,7 +159,8 @@ fn a_teachers_questions_are_assigned_and_answered_by_moves_or_as_impossible() {
     lab.id("whiteboard-make").click();
     for (member, question) in [("m1", 1), ("m3", 2), ("m2", 2)] {
         if question == 2 {
-            lab.eval("document.querySelector('dialog[open]').close()");
+            lab.eval("history.back()");
+            lab.id("library").wait_until_gone();
         }
         lab.find(format!("[data-place={member}-0]")).click();
         lab.find(format!("[data-question='{question}']")).click();

@@ -208,8 +208,11 @@ fn audit_in_use(audit: &mut PageAudit) {
         "document.querySelector({}).dispatchEvent(new MouseEvent('click', {{bubbles: true}}))",
         json!(member_selector(&first))
     ));
+    audit.check_page("a member's actions");
+    audit.lab.id("side-members").dispatch_click();
     audit.lab.find(".inspector .one").wait();
     audit.check_page("a member");
+    audit.lab.id("view-cluster").dispatch_click();
     lab.act(json!({"kind": "play"}));
     lab.act(json!({"kind": "start", "member": first}));
     lab.act(json!({"kind": "heal"}));
@@ -235,7 +238,7 @@ fn audit_key_panel(audit: &mut PageAudit) {
     audit.lab.id("side-inside").dispatch_click();
     audit.lab.find("[data-testid=inside-space]").wait();
     audit.check_pane("inside");
-    audit.lab.id("side-members").dispatch_click();
+    audit.lab.id("view-cluster").dispatch_click();
 }
 
 fn audit_dialogs(audit: &mut PageAudit) {

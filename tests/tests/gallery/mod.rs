@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use etcd_lab_tests::browser::LabPage;
-use etcd_lab_tests::user::{focus_console, wait_for_leader};
+use etcd_lab_tests::user::{focus_console, wait_for_elected, wait_for_leader};
 use serde_json::json;
 use test_support::sample;
 use xtask::gallery::{DIR_VARIABLE, FILTER_VARIABLE};
@@ -100,7 +100,7 @@ fn open_session(lab: &LabPage, case: &Case) {
     if case.place.has_lesson() {
         lab.find("[data-testid=lesson-skip]:enabled").wait();
     }
-    wait_for_leader(lab);
+    wait_for_elected(lab);
 
     let line = match case.cluster {
         KUBERNETES => "kubectl create deployment shop --image=nginx --replicas=2 && sleep 2",
@@ -289,6 +289,9 @@ fn each_kind_of_injected_fault_is_found() {
     };
     lab.wait_until("a page without faults", || kinds().is_empty());
 
+    // One coloured button is allowed.
+    lab.id("share-button").eval("it.style = 'background: var(--accent)'");
+    assert!(kinds().is_empty());
     for (kind, style) in [
         ("clipped", "width: 20px"),
         ("overlap", "translate: 100% 0"),

@@ -30,7 +30,7 @@ const INTERACTIVE: (&str, &str) = ("etcdctl txn -i", r"\nput a 1\n\n\n");
 
 /// A session whose members have been connected for long enough to change the membership.
 fn session() -> InProcess {
-    let options = SessionOptions { v2: true, ..SessionOptions::default() };
+    let options = SessionOptions { v2: true, ..SessionOptions::with_profile("3.4") };
     let mut session = InProcess::new(Lab::try_new(options).expect("sound options"));
     session.run_to_first_leader(60 * SECOND).expect("a leader");
     let until = session.lab().now() + 6 * SECOND;

@@ -168,7 +168,7 @@ fn a_right_first_step_gets_no_feedback_and_a_destroyed_task_can_be_reset() {
 
     let (_, text) = try_drill(&["del-one"], "etcdctl del / --prefix\nreset\netcdctl version\n");
     let (destroyed, again) = text.split_once("Reset the drill").expect("the offer");
-    assert!(destroyed.contains("etcd 3.4") && again.contains("is still there"), "{text}");
+    assert!(destroyed.contains("etcd 3.7") && again.contains("is still there"), "{text}");
 }
 
 #[test]

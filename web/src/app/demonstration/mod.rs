@@ -53,7 +53,8 @@ fn close_editor(controller: &Rc<Controller>) {
 /// Opens the editor again after a reload, or for the link in an address with `draft`.
 pub(crate) fn restore_editor(controller: &Rc<Controller>) {
     let Some(window) = web_sys::window() else { return };
-    let is_asked = window.location().search().is_ok_and(|it| it.starts_with("?draft&"));
+    let is_asked =
+        window.location().search().is_ok_and(|it| it == "?draft" || it.starts_with("?draft&"));
     if let Some(fragment) = window.location().hash().ok().filter(|_| is_asked) {
         open_editor(controller, Some(fragment.trim_start_matches('#')));
     } else if crate::app::share::save::is_reload(&window)

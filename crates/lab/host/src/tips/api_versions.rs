@@ -21,6 +21,7 @@ pub(super) const RULES: &[Rule] = &[
     v2_directory_tip,
     v2_disabled_tip,
     moved_to_etcdutl_tip,
+    removed_backup_tip,
     wrong_subcommand_tip,
     v2_syntax_tip,
     needless_variable_tip,
@@ -294,6 +295,15 @@ fn moved_to_etcdutl_tip(case: &FinishedLine<'_>) -> Option<Tip> {
             &[&call.words[1]],
         )
         .offer(case.with_replaced("etcdctl", "etcdutl"))
+    })
+}
+
+/// `etcdutl backup` where it is gone.
+fn removed_backup_tip(case: &FinishedLine<'_>) -> Option<Tip> {
+    let Cause::UnknownCommand(name) = case.cause()? else { return None };
+    (case.program()? == "etcdutl" && name == "backup").then(|| {
+        say("etcd 3.6 removed this command. On a running member, use etcdctl snapshot save FILE.")
+            .offer_in(OtherCluster::Release("3.5".into()), case.line)
     })
 }
 

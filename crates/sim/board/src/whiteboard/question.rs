@@ -149,7 +149,9 @@ impl Question {
             },
         };
         let plan = plan.unwrap_or(Plan { start: answers.logs, ..Plan::default() });
-        puzzle.options = SessionOptions { members: self.logs.0.len() as u32, ..puzzle.options };
+        // The plans elect as the paper does, and this is the last release without pre-vote.
+        let release = SessionOptions::with_profile("3.4");
+        puzzle.options = SessionOptions { members: self.logs.0.len() as u32, ..release };
         puzzle.position.push(Command::Logs(plan.start).to_input());
         if let Kind::Classic(scene) = self.kind {
             puzzle.position.extend(scene.cut());

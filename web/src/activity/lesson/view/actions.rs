@@ -58,7 +58,7 @@ fn render_lead(props: &Props, step: &LessonStep, run: &Run) -> Html {
         "link-like lead"
     };
     // A bet's answers need the room.
-    let awaits_bet = step.prediction.is_some() && run.predicted.is_none() && run.can_bet();
+    let awaits_bet = props.learning.awaits_bet();
     let terminal =
         (props.is_small && is_typed && run.phase == Phase::Open && !awaits_bet).then(|| {
             page.render_button(
@@ -258,9 +258,12 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
     } else {
         html! { <span key="no-hints" hidden=true /> }
     };
+    // Before the bet and the first command, there is nothing to reset.
+    let has_failed = matches!(run.phase, Phase::Failed(_));
+    let reset = (has_failed || !props.learning.awaits_bet()).then_some(reset);
     [
         first,
-        reset,
+        reset.unwrap_or_else(|| html! { <span key="no-reset" hidden=true /> }),
         action(
             say("Show me"),
             say("Watch the solution on a copy of the cluster"),

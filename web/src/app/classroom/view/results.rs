@@ -129,7 +129,7 @@ pub(super) fn Results(props: &Props) -> Html {
     let render = use_on_demand(props.open || props.takes_drops, load_tables());
 
     html! {
-        <div hidden={!props.open}>
+        <div hidden={!props.open} data-takes-results={props.takes_drops.to_string()}>
             { render_if(props.open, || render_head(
                 say("Results"),
                 say("Drop your learners' result files on this page to get a table by learner and step."),

@@ -372,7 +372,7 @@ fn on_a_phone_nothing_is_wider_than_the_screen_and_the_console_can_be_used() {
         &lab,
         "etcdctl --endpoints=127.0.0.1:2379,127.0.0.1:22379 endpoint status -w table",
     );
-    assert!(table.contains("| 127.0.0.1:22379 |"), "{table}");
+    assert!(table.contains("\u{2502} 127.0.0.1:22379 \u{2502}"), "{table}");
     fits();
     lab.assert_clean();
 }

@@ -68,6 +68,12 @@ fn candidates(state: &State) -> Vec<String> {
     } else if options.profile == "3.3" {
         // This release's etcdctl uses the v2 API by default.
         &["etcdctl set name Alice", "etcdctl get name", "etcdctl cluster-health"]
+    } else if options.v2 {
+        &[
+            "ETCDCTL_API=2 etcdctl set name Bob",
+            "etcdctl put name Alice",
+            "ETCDCTL_API=2 etcdctl ls",
+        ]
     } else {
         &[
             "etcdctl put name Alice",
@@ -113,6 +119,15 @@ mod tests {
         assert_eq!(suggestions(&state), next);
         state.console_for_call(1).print_stdout(1, &"line\n".repeat(LINES_MAX));
         assert!(suggestions(&state).is_empty());
+    }
+
+    #[test]
+    fn a_cluster_that_serves_both_apis_suggests_both() {
+        let state = State::new(crate::session::params::parse("?profile=3.5&v2=1"));
+        assert_eq!(
+            suggestions(&state),
+            ["ETCDCTL_API=2 etcdctl set name Bob", "etcdctl put name Alice"]
+        );
     }
 
     #[test]

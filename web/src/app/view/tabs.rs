@@ -11,7 +11,7 @@ use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::second_module::with_second_module;
 use crate::app::presenting::set_presenting;
 use crate::app::state::State;
-use crate::browser::language::say;
+use crate::browser::language::{fill, say};
 use crate::views::{Share, Tab, View};
 use crate::widgets::icons::{Icon, render_icon};
 use crate::widgets::menu::{render_item, render_menu, render_switch};
@@ -175,13 +175,19 @@ pub(crate) fn Tabs(props: &Props) -> Html {
             <div class="menu-group">{ render_options(props) }</div>
         </>
     };
-    let is_in_menu = props.entries.iter().any(|it| it.is_shown && !it.is_main);
+    // Without a tab, only the menu can name the view. A small screen has no room for that.
+    let in_menu = props.entries.iter().find(|it| it.is_shown && !it.is_main);
+    let in_menu = in_menu.filter(|_| props.added.is_none());
+    let label = match in_menu.filter(|_| props.layout.is_some()) {
+        Some(entry) => fill("View: {0}", &[&entry.title]).into(),
+        None => say("View"),
+    };
 
     html! {
         <div class="tab-bar">
             <div class="tab-list" role="group" aria-label={say("Views")}>{ buttons(true) }</div>
-            <div class={classes!("more-tabs", (is_in_menu && props.added.is_none()).then_some("current"))}>
-                { render_menu("more-tabs", say("View"), say("More views"), items) }
+            <div class={classes!("more-tabs", in_menu.map(|_| "current"))}>
+                { render_menu("more-tabs", label, say("More views"), items) }
             </div>
             <div class="pane-buttons">
                 { render_if(props.has_present, || render_present_button(props)) }

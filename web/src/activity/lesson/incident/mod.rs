@@ -124,7 +124,7 @@ fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) ->
             <div class="task" data-testid="lesson-text">
                 { render_blocks(page, lang, &step.text) }
             </div>
-            <details class="incident-goals">
+            <details class="incident-goals" hidden={run.goals.is_empty()}>
                 <summary>{ fill("Resolved: {0} of {1} conditions", &[&met, &run.goals.len()]) }</summary>
                 { render_goals(props, lang, step, run, false) }
             </details>

@@ -19,6 +19,8 @@ pub(super) fn render_progress_file(
     controller: &ControllerHandle,
     learning: &LearningState,
 ) -> Html {
+    let is_empty =
+        learning.learner.progress.is_empty() && !progress_file::has_practice(&Stores::of_browser());
     let words = say(match learning.learner.retention {
         StorageRetention::Unavailable => {
             "This browser does not store data for this page. Save your progress to a file before you leave."
@@ -26,12 +28,12 @@ pub(super) fn render_progress_file(
         StorageRetention::SevenDays => {
             "This browser deletes your progress after seven days without a visit. Save it to a file."
         }
+        StorageRetention::Permanent if is_empty => "You have no progress to save yet.",
         StorageRetention::Permanent => {
             "Your progress is stored in this browser. Use a file to move it to another one."
         }
     });
-    let is_empty =
-        learning.learner.progress.is_empty() && !progress_file::has_practice(&Stores::of_browser());
+
     let (is_error, message) = match learning.import_result.clone() {
         Some(Err(text)) => (true, text),
         result => (false, result.and_then(Result::ok).unwrap_or_default()),

@@ -55,7 +55,7 @@ impl Listing<'_> {
         self.render_presentable(
             card.id.clone(),
             about,
-            (say("Open with notes"), testid),
+            (say("Steps and notes"), testid),
             begin_lesson,
         )
     }

@@ -172,7 +172,15 @@ fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys) }: &PanelProps) 
         <div class="keys-panel" data-testid="keys" {onkeydown}>
             <div class="keys-head">
                 { render_tools(&[], html! {
-                    <div class="keys-tools" hidden={is_open}>{ render_toolbar(panel, keys) }</div>
+                    <div class="keys-tools" hidden={is_open}>
+                        { render_toolbar(panel, keys) }
+                        <button
+                            data-testid="keys-history"
+                            onclick={session.callback(Request::KeyHistory(keys.prefix.clone()))}
+                        >
+                            { say("History") }
+                        </button>
+                    </div>
                 }) }
                 <div class="keys-tools" hidden={!is_open}>
                     { render_button(panel, BACK, "key-back", None, KeysEvent::Detail(None)) }

@@ -258,12 +258,9 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
     } else {
         html! { <span key="no-hints" hidden=true /> }
     };
-    // Before the bet and the first command, there is nothing to reset.
-    let has_failed = matches!(run.phase, Phase::Failed(_));
-    let reset = (has_failed || !props.learning.awaits_bet()).then_some(reset);
     [
         first,
-        reset.unwrap_or_else(|| html! { <span key="no-reset" hidden=true /> }),
+        reset,
         action(
             say("Show me"),
             say("Watch the solution on a copy of the cluster"),

@@ -362,7 +362,7 @@ async function drawPicture(prefersTab) {
   const colours = getComputedStyle(stage);
   const background = colours.getPropertyValue('--panel');
   const stripe = tag('rect', { width: 4, height: 9, fill: colours.getPropertyValue('--line'), opacity: 0.5 });
-  const tab = [...(stage.closest('.cluster')?.querySelectorAll('.tab-list [aria-pressed=true]') ?? [])].at(-1);
+  const tab = [...(stage.closest('.cluster')?.querySelectorAll('.tab-list :is(b, [aria-pressed=true])') ?? [])].at(-1);
   const title = tab?.textContent ?? stage.getAttribute('aria-label') ?? stage.classList[0];
   const content = [
     tag('title', {}, escapeXml(title)),

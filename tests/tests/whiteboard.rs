@@ -155,13 +155,12 @@ fn a_teachers_questions_are_assigned_and_answered_by_moves_or_as_impossible() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?logs=1,2/1,2/1");
-    lab.id("whiteboard-make").wait();
-    lab.id("whiteboard-make").click();
     for (member, question) in [("m1", 1), ("m3", 2), ("m2", 2)] {
         if question == 2 {
             lab.eval("history.back()");
             lab.id("library").wait_until_gone();
         }
+        lab.id("whiteboard-make").click();
         lab.find(format!("[data-place={member}-0]")).click();
         lab.find(format!("[data-question='{question}']")).click();
         lab.id("question-assign").click();

@@ -112,7 +112,8 @@ impl<'v> Visit<'v> {
             lab.find("[data-phase=do] .bet .chosen").wait();
             assert_eq!(lab.id("predict-why").text(), "", "the bet is not marked yet");
         }
-        if step.hints.len() > 1 {
+        // A demonstration has Present in the place of Hint.
+        if step.hints.len() > 1 && !lab.id("lesson-present").exists() {
             lab.id("lesson-hint").dispatch_click();
             lab.find(".hints:not([hidden])").wait();
         }

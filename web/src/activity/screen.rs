@@ -51,6 +51,8 @@ pub(crate) struct Controls {
     pub(crate) names: Vec<String>,
     /// The action that comes next. Its button is the primary one.
     pub(crate) action: Option<Action>,
+    /// A bet is open, so it is too early to explain or to move in time.
+    pub(crate) is_betting: bool,
     pub(crate) needs_time: bool,
     pub(crate) needs_quorum: bool,
     pub(crate) needs_logs: bool,
@@ -62,6 +64,11 @@ impl Controls {
     /// Whether the text names a label, which a lesson without a translation does in English.
     pub(crate) fn names(&self, english: &'static str) -> bool {
         self.names_text(english) || self.names_text(&say(english))
+    }
+
+    /// Whether an open bet leaves out the control with this label.
+    pub(crate) fn defers(&self, english: &'static str) -> bool {
+        self.is_calm && self.is_betting && !self.names(english)
     }
 
     pub(crate) fn names_text(&self, label: &str) -> bool {

@@ -93,12 +93,11 @@ pub(crate) enum Listing {
     Titles,
     /// The current step has its detail too.
     WithDetail,
-    /// A few steps that move along with the current one. Those ahead have no text, which would give
-    /// the outcome away.
+    /// The last few steps up to the current one. Those ahead would give the outcome away.
     Unfolding,
 }
 
-const UNFOLDING_STEPS: usize = 5;
+const UNFOLDING_STEPS: usize = 3;
 
 /// How a player advances by itself.
 #[derive(Clone, Copy)]
@@ -224,13 +223,13 @@ impl Player {
             let Button { testid, onclick, .. } = self.button(Command::GoTo(at));
             let current = (self.position.step == Some(at)).then_some("step");
             let is_ahead = self.position.step.is_some_and(|shown| at > shown);
-            let is_veiled = is_ahead && listing == Listing::Unfolding;
+
             html! {
                 <li class={is_ahead.then_some("ahead")}>
                     <button aria-current={current} data-testid={testid} {onclick}>
                         <b>{ at + 1 }</b>
                         <span>
-                            { render_code_spans(if is_veiled { "\u{2026}" } else { &step.caption.title }) }
+                            { render_code_spans(&step.caption.title) }
                             if listing == Listing::WithDetail && current.is_some() {
                                 <i>{ render_code_spans(&step.caption.detail) }</i>
                             }
@@ -241,8 +240,10 @@ impl Player {
             }
         };
         let count = if listing == Listing::Unfolding { UNFOLDING_STEPS } else { steps.len() };
-        let end = self.position.step.map_or(steps.len(), |shown| steps.len().min(shown + 2));
-        steps.iter().enumerate().skip(end.saturating_sub(count)).take(count).map(entry).collect()
+        let end = self.position.step.map_or(steps.len(), |shown| shown + 1);
+        let shown =
+            if listing == Listing::Unfolding { &steps[..end.min(steps.len())] } else { steps };
+        shown.iter().enumerate().skip(shown.len().saturating_sub(count)).map(entry).collect()
     }
 }
 

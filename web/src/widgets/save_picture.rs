@@ -34,7 +34,9 @@ pub(crate) fn render_formats(place: &str) -> Html {
     let button = |format: Format, label: AttrValue| {
         let testid = format!("{place}-{}", format.extension());
         html! {
-            <button data-testid={testid} onclick={move |_| save_picture(format)}>{ label }</button>
+            <button class="picture-format" data-testid={testid} onclick={move |_| save_picture(format)}>
+                { label }
+            </button>
         }
     };
     html! {

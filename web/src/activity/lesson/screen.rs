@@ -334,6 +334,7 @@ impl LearningState {
             action: self
                 .next_command()
                 .and_then(|it| find_action(&it, &state.session.diagram.stable_frame)),
+            is_betting: self.awaits_bet() && !has_passed,
             needs_quorum: has_spot(HighlightTarget::Quorum),
             needs_logs: has_spot(HighlightTarget::Log),
             hides_faults: !is_in_use

@@ -16,7 +16,7 @@ const TICK_MS: u32 = 150;
 
 /// The parts of the page in which a pointer press is not an action on the cluster.
 const KEEPS_REPLAY: &str = ".headline, .replay-buttons, .stage-note, .hold, .lesson-step, \
-    .lesson-onward, .present-next, .save-picture";
+    .lesson-onward, .present-next, .save-picture, .more-tabs summary, .picture-format";
 
 /// Any other pointer press ends a replay, since a user who acts needs to see the current state.
 pub(crate) fn install(controller: &Rc<Controller>) {

@@ -122,7 +122,10 @@ impl State {
                 && !(self.session.params.is_attached && self.session.fatal.is_some())
                 && (!controls.hides_faults || self.session.diagram.selected.is_some()),
             has_time: has_time && !(is_presenting && self.has_small_screen()),
-            has_timeline: has_time && has_room && !is_presenting,
+            has_timeline: has_time
+                && has_room
+                && !is_presenting
+                && (!controls.defers("Timeline") || self.session.is_in_the_past()),
         }
     }
 
@@ -150,7 +153,8 @@ impl State {
         let is_guided = self.activities.learning.is_guiding();
         let explains = self.offers_explanations()
             && self.session.timeline.comparison.is_none()
-            && !Embed::is_single_pane();
+            && !Embed::is_single_pane()
+            && !screen.controls.defers("Why?");
         let absent = [
             (Extra::Tools, is_calm && !self.added_controls.tools),
             (

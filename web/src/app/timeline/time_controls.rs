@@ -18,6 +18,7 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub(crate) controller: ControllerHandle,
     pub(crate) is_paused: bool,
+    pub(crate) has_play: bool,
     /// The chosen speed, if its menu is shown.
     pub(crate) speed: Option<Speed>,
     pub(crate) has_steps: bool,
@@ -34,7 +35,7 @@ const STEPS: [(StepTarget, [(&str, char); 2]); 4] = texts([
 
 #[component]
 pub(crate) fn TimeControls(props: &Props) -> Html {
-    let Props { controller, is_paused, speed, has_steps, branch_controls } = props;
+    let Props { controller, is_paused, has_play, speed, has_steps, branch_controls } = props;
     let toggle = {
         let controller = controller.clone();
         Callback::from(move |_: MouseEvent| keyboard::toggle_pause(&controller))
@@ -67,10 +68,12 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
             aria-label={say("Time")}
             data-held={is_paused.to_string()}
         >
-            <button class="hold" data-testid="hold-play" {title} onclick={toggle}>
-                { render_icon(sign) }
-                <span>{ label }</span>
-            </button>
+            { render_if(*has_play, || html! {
+                <button class="hold" data-testid="hold-play" {title} onclick={toggle}>
+                    { render_icon(sign) }
+                    <span>{ label }</span>
+                </button>
+            }) }
             { render_if(speeds.is_some(), || speeds.clone().unwrap_or_default()) }
             { render_if(*has_steps, || render_menu("step", say("Step"), step_title, steps)) }
             { branch_controls.clone() }

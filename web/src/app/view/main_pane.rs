@@ -145,13 +145,14 @@ fn render_actions(controller: &ControllerHandle, state: &State, controls: &Contr
 fn render_time_controls(controller: &ControllerHandle, state: &State, controls: &Controls) -> Html {
     let frame = &state.session.diagram.shown_frame;
     let has_menus = !controls.is_calm && !state.page.is_presenting;
-    // A phone has room for one of the two menus.
-    let is_narrow = state.page.window.0 < 560;
+    // A small screen has room for one of the two menus.
+    let is_narrow = state.has_small_screen();
     let has_steps = frame.held || !(is_narrow || state.shows_single_control_plane());
     html! {
         <TimeControls
             controller={controller.clone()}
             is_paused={frame.held}
+            has_play={!(controls.defers("Play") && controls.defers("Pause"))}
             speed={(has_menus && !(is_narrow && frame.held)).then_some(frame.speed)}
             has_steps={(has_menus && has_steps) || controls.names("Step")}
             branch_controls={render_if(!state.page.is_presenting, || {

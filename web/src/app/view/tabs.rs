@@ -183,9 +183,15 @@ pub(crate) fn Tabs(props: &Props) -> Html {
         None => say("View"),
     };
 
+    // A single tab that is already open is only a label.
+    let tabs = match Vec::from_iter(props.entries.iter().filter(|it| it.is_main))[..] {
+        [Entry { title, is_shown: true, .. }] => html! { <b>{ title }</b> },
+        _ => buttons(true),
+    };
+
     html! {
         <div class="tab-bar">
-            <div class="tab-list" role="group" aria-label={say("Views")}>{ buttons(true) }</div>
+            <div class="tab-list" role="group" aria-label={say("Views")}>{ tabs }</div>
             <div class={classes!("more-tabs", in_menu.map(|_| "current"))}>
                 { render_menu("more-tabs", label, say("More views"), items) }
             </div>

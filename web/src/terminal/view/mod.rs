@@ -25,6 +25,8 @@ use yew::prelude::*;
 pub(crate) const TEXT_SIZES: [(u8, &str); 4] =
     texts([(0, "Normal"), (2, "Large"), (4, "Larger"), (7, "Largest")]);
 
+const CALM_TABS_MAX: usize = 2;
+
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) terminal: TerminalHandle,
@@ -218,9 +220,20 @@ fn render_suggestions(props: &Props) -> Html {
     }
 }
 
-/// The buttons that switch between terminals. A single one is only a label.
+/// The buttons that switch between terminals. A single one is only a label, and beside a guide many
+/// are a menu.
 fn render_tabs(props: &Props) -> Html {
     let tabs = Vec::from_iter(props.hosts.iter().filter(|it| props.has_tab(it)));
+    if props.named_hosts.is_some() && tabs.len() > CALM_TABS_MAX {
+        let has_unread = tabs.iter().any(|(_, is_unread)| *is_unread);
+        let items = tabs.into_iter().map(|it| render_host(props, it)).collect();
+        return html! {
+            <div class="terminal-choice" translate="no" data-unread={has_unread.to_string()}>
+                { render_menu("console-hosts", props.host.clone().into(), say("Terminals"), items) }
+            </div>
+        };
+    }
+
     let tabs = match tabs[..] {
         [(host, _)] => html! {
             <b translate="no" data-testid="console-host" data-host={host.to_string()}>{ &**host }</b>

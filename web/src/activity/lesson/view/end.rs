@@ -28,6 +28,7 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
     let question = |(at, question): (usize, &Question)| {
         let page = props.page.clone();
         let question_view = QuestionView {
+            has_links: props.is_small,
             question,
             title: fill("Question {0} of {1}", &[&(at + 1), &lesson.quiz.len()]).into(),
             order: timed::option_order(question, lesson, "quiz", at),

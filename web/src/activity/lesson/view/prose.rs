@@ -20,14 +20,16 @@ pub(crate) fn render_blocks(page: &ActivityHandle, lang: &AttrValue, blocks: &[B
     html! { <div class="prose">{ for blocks }</div> }
 }
 
-/// The same, with the name of a view in bold as a link to that view.
+/// The same, with the name of a view in bold as a link to that view if `has_links`. A large screen
+/// needs none, because it shows the view's tab beside the text.
 pub(crate) fn render_linked_blocks(
     page: &ActivityHandle,
     lang: &AttrValue,
     blocks: &[Block],
+    has_links: bool,
 ) -> Html {
-    let inline =
-        |it: &Inline| render_view_link(page, it).unwrap_or_else(|| render_inline(lang, it));
+    let link = |it: &Inline| render_view_link(page, it).filter(|_| has_links);
+    let inline = |it: &Inline| link(it).unwrap_or_else(|| render_inline(lang, it));
     let block = |(at, block): (usize, &Block)| match block {
         Block::Paragraph(words) => {
             html! { <p key={at}><span {lang}>{ for words.iter().map(inline) }</span></p> }

@@ -22,6 +22,8 @@ pub(crate) struct QuestionView<'a> {
     pub(crate) is_withheld: bool,
     /// The choice can no longer be changed.
     pub(crate) is_locked: bool,
+    /// The names of views in the reason are links.
+    pub(crate) has_links: bool,
     /// Shown above the reason.
     pub(crate) verdict: Html,
     pub(crate) choose: Callback<u8>,
@@ -59,7 +61,7 @@ impl QuestionView<'_> {
                     }
                     {
                         if *is_revealed {
-                            render_linked_blocks(page, lang, &question.explanation)
+                            render_linked_blocks(page, lang, &question.explanation, self.has_links)
                         } else {
                             Html::default()
                         }

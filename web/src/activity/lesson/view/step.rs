@@ -94,9 +94,9 @@ impl StepView<'_> {
         html! {
             <div class="task" hidden={!is_shown} data-testid="lesson-text">
                 <div hidden={introduction.is_empty() || !self.shows_introduction()}>
-                    { render_linked_blocks(&self.props.page, &self.lang, introduction) }
+                    { render_linked_blocks(&self.props.page, &self.lang, introduction, self.props.is_small) }
                 </div>
-                { render_linked_blocks(&self.props.page, &self.lang, task) }
+                { render_linked_blocks(&self.props.page, &self.lang, task, self.props.is_small) }
             </div>
         }
     }
@@ -110,6 +110,7 @@ impl StepView<'_> {
         let question = step.prediction.as_ref().map(|question| {
             let page = props.page.clone();
             let view = QuestionView {
+                has_links: self.props.is_small,
                 question,
                 title: say("Predict"),
                 order: timed::option_order(question, self.lesson, &step.id, 0),
@@ -276,11 +277,11 @@ impl StepView<'_> {
         html! {
             <div class="after" data-testid="lesson-after">
                 <h3 class={step.prediction.is_some().then_some("unseen")}>{ say("\u{2713} Step complete") }</h3>
-                { render_linked_blocks(&props.page, &self.lang, &first) }
+                { render_linked_blocks(&props.page, &self.lang, &first, props.is_small) }
                 if !rest.is_empty() {
                     <details class="read-more">
                         <summary data-testid="lesson-more">{ say("Read more") }</summary>
-                        { render_linked_blocks(&props.page, &self.lang, &rest) }
+                        { render_linked_blocks(&props.page, &self.lang, &rest, props.is_small) }
                     </details>
                 }
                 if props.learning.reading.is_none() {
@@ -310,11 +311,11 @@ impl StepView<'_> {
             {
                 say("Place a bet")
             }
-            StepPhase::Do if step.prediction.is_some() => say("Read the step again"),
+            StepPhase::Do if step.prediction.is_some() => say("Read again"),
             StepPhase::Read | StepPhase::Do
                 if has_introduction && !self.shows_introduction() || run.hints > 1 =>
             {
-                say("Read the step again")
+                say("Read again")
             }
             _ => AttrValue::default(),
         };

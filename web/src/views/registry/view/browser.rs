@@ -7,6 +7,7 @@ use super::squares::SquaresView;
 use super::treemap::Treemap;
 use crate::browser::language::{fill, say};
 use crate::widgets::ByIdentity;
+use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::icons::{Icon, render_icon};
 use draw::registry::closeup::Closeup;
 use draw::registry::explorer::{Action, Explorer, Node};
@@ -79,6 +80,7 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
     let on_point = use_callback(pointed.setter(), |square, pointed| pointed.set(square));
     let has_key = props.inspector.is_some();
     let panel = use_focus_keeper(has_key);
+    let has_tools = use_extras().has(Extra::Tools);
 
     let shows_keys = cluster.is_none_or(|it| it.shows_keys);
     let followed = cluster.and_then(|it| it.followed.as_ref()).filter(|_| shows_keys);
@@ -118,7 +120,7 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
             <div class="registry-head" hidden={!shows_keys}>
                 { render_headline(props, &explorer, picture, pointed.as_ref()) }
                 <div class="registry-tools">
-                    { render_tools(props, &explorer, followed.is_some()) }
+                    { render_tools(props, &explorer, followed.is_some(), has_tools) }
                     { cluster.map(|it| it.player.clone()) }
                 </div>
             </div>
@@ -230,7 +232,12 @@ fn render_segment(Segment { part, text, alias }: Segment) -> Html {
     html! { <span data-part={part.map(|it| it.label())} data-label={label}>{ text }</span> }
 }
 
-fn render_tools(props: &Props, explorer: &Explorer, is_following: bool) -> Html {
+fn render_tools(props: &Props, explorer: &Explorer, is_following: bool, has_tools: bool) -> Html {
+    let has_filter = match props.picture {
+        KeyPicture::Paths => true,
+        KeyPicture::Squares => false,
+        KeyPicture::Sizes => has_tools || !explorer.filter.is_empty(),
+    };
     let oninput = props.explorer.on_action.reform(|event: InputEvent| {
         Action::Filter(event.target_unchecked_into::<HtmlInputElement>().value())
     });
@@ -249,7 +256,7 @@ fn render_tools(props: &Props, explorer: &Explorer, is_following: bool) -> Html 
         <div class="registry-pictures" hidden={is_following}>
             <input
                 type="search"
-                hidden={props.picture == KeyPicture::Squares}
+                hidden={!has_filter}
                 placeholder={say("Filter keys\u{2026}")}
                 aria-label={say("Filter keys")}
                 spellcheck="false"

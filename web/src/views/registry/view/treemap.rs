@@ -3,6 +3,7 @@
 use super::ExplorerHandle;
 use crate::browser::language::{current_language, fill, say};
 use crate::widgets::extras::render_tools;
+use crate::widgets::menu::render_menu;
 use crate::widgets::size::use_drawing_size;
 use draw::registry::explorer::{Action, Explorer, Metric, Node};
 use draw::registry::resources::Category;
@@ -121,6 +122,8 @@ pub(super) fn Treemap(Props { explorer: handle }: &Props) -> Html {
             </button>
         }
     };
+    let chosen = METRICS.iter().find(|it| it.0 == explorer.metric).map_or("", |it| it.1);
+    let metric_label = format!("{}: {}", say("Size by"), say(chosen)).into();
     html! {
         <div class="treemap">
             { render_breadcrumb(&explorer, handle) }
@@ -130,9 +133,8 @@ pub(super) fn Treemap(Props { explorer: handle }: &Props) -> Html {
                 <span class="advice">{ advice }</span>
             </p>
             { render_tools(&["Size by"], html! {
-                <div class="treemap-metric" role="group" aria-label={say("Size by")}>
-                    <span aria-hidden="true">{ say("Size by") }</span>
-                    { for METRICS.map(metric) }
+                <div class="treemap-metric">
+                    { render_menu("registry-metric", metric_label, say("Size by"), METRICS.map(metric).into_iter().collect()) }
                 </div>
             }) }
             <div ref={pane} class="treemap-pane" tabindex="-1" {onkeydown}>

@@ -1,4 +1,4 @@
-//! The foot of a slide: the lesson and the place in it, and the quiet controls.
+//! The foot of a slide: the lesson and the place in it, and the controls that the pointer shows.
 
 use super::slide::Parts;
 use super::window::render_open_button;

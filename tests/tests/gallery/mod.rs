@@ -162,6 +162,10 @@ fn show(lab: &LabPage, case: &Case) -> Option<&'static str> {
     // A lesson has the gauge's button only on request.
     if open == "why-cluster" {
         lab.id("add-faults").and("[aria-pressed=false]").eval("it?.click()");
+        // These views have headlines of their own.
+        if ["side-members", "side-inside"].contains(&case.view) {
+            press(lab, diagram);
+        }
     }
     press(lab, open);
     press(lab, next);

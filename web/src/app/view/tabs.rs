@@ -153,6 +153,12 @@ fn show(controller: &Rc<Controller>, target: Target) {
 #[component]
 pub(crate) fn Tabs(props: &Props) -> Html {
     let controller = &props.controller;
+    // A single tab that is already open is only a label, so its button is in the menu.
+    let open_tab = match Vec::from_iter(props.entries.iter().filter(|it| it.is_main))[..] {
+        [Entry { title, is_shown: true, .. }] => Some(title),
+        _ => None,
+    };
+    let has_tab = |entry: &Entry| entry.is_main && open_tab.is_none();
     let buttons = |are_main: bool| -> Html {
         let button = |&Entry { target, ref title, testid, is_shown, .. }: &Entry| {
             html! {
@@ -167,7 +173,7 @@ pub(crate) fn Tabs(props: &Props) -> Html {
                 </button>
             }
         };
-        props.entries.iter().filter(|it| it.is_main == are_main).map(button).collect()
+        props.entries.iter().filter(|it| has_tab(it) == are_main).map(button).collect()
     };
     let items = html! {
         <>
@@ -183,15 +189,11 @@ pub(crate) fn Tabs(props: &Props) -> Html {
         None => say("View"),
     };
 
-    // A single tab that is already open is only a label.
-    let tabs = match Vec::from_iter(props.entries.iter().filter(|it| it.is_main))[..] {
-        [Entry { title, is_shown: true, .. }] => html! { <b>{ title }</b> },
-        _ => buttons(true),
-    };
-
     html! {
         <div class="tab-bar">
-            <div class="tab-list" role="group" aria-label={say("Views")}>{ tabs }</div>
+            <div class="tab-list" role="group" aria-label={say("Views")}>
+                { open_tab.map_or_else(|| buttons(true), |title| html! { <b>{ title }</b> }) }
+            </div>
             <div class={classes!("more-tabs", in_menu.map(|_| "current"))}>
                 { render_menu("more-tabs", label, say("More views"), items) }
             </div>

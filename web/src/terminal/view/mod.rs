@@ -89,6 +89,12 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
 }
 
 impl Props {
+    /// Beside a guide, a menu of all consoles takes the place of many tabs.
+    fn has_host_menu(&self) -> bool {
+        let tabs = self.hosts.iter().filter(|it| self.has_tab(it));
+        self.named_hosts.is_some() && tabs.count() > CALM_TABS_MAX
+    }
+
     /// Whether a console has a tab, and is not in the menu.
     fn has_tab(&self, (host, is_unread): &(Rc<str>, bool)) -> bool {
         *host == self.host
@@ -132,7 +138,7 @@ fn render_tools_menu(props: &Props) -> Html {
     let option = |(size, name): (u8, &'static str)| {
         html! { <option value={size.to_string()} selected={size == props.text_size}>{ say(name) }</option> }
     };
-    let other_hosts = props.hosts.iter().filter(|it| !props.has_tab(it));
+    let other_hosts = props.hosts.iter().filter(|it| !props.has_tab(it) && !props.has_host_menu());
     let active = props.panes.iter().find(|it| it.is_active);
     let question = active.and_then(|it| block::question_about(it.console.blocks.last()?));
     let why = question.map(|it| terminal.session().callback(Request::Why(it)));
@@ -220,13 +226,11 @@ fn render_suggestions(props: &Props) -> Html {
     }
 }
 
-/// The buttons that switch between terminals. A single one is only a label, and beside a guide many
-/// are a menu.
+/// The buttons that switch between terminals. A single one is only a label.
 fn render_tabs(props: &Props) -> Html {
-    let tabs = Vec::from_iter(props.hosts.iter().filter(|it| props.has_tab(it)));
-    if props.named_hosts.is_some() && tabs.len() > CALM_TABS_MAX {
-        let has_unread = tabs.iter().any(|(_, is_unread)| *is_unread);
-        let items = tabs.into_iter().map(|it| render_host(props, it)).collect();
+    if props.has_host_menu() {
+        let has_unread = props.hosts.iter().any(|(_, is_unread)| *is_unread);
+        let items = props.hosts.iter().map(|it| render_host(props, it)).collect();
         return html! {
             <div class="terminal-choice" translate="no" data-unread={has_unread.to_string()}>
                 { render_menu("console-hosts", props.host.clone().into(), say("Terminals"), items) }
@@ -234,6 +238,7 @@ fn render_tabs(props: &Props) -> Html {
         };
     }
 
+    let tabs = Vec::from_iter(props.hosts.iter().filter(|it| props.has_tab(it)));
     let tabs = match tabs[..] {
         [(host, _)] => html! {
             <b translate="no" data-testid="console-host" data-host={host.to_string()}>{ &**host }</b>

@@ -141,6 +141,12 @@ impl PageAudit<'_> {
         }
     }
 
+    /// On a phone, the views' tabs are in the cluster's pane.
+    fn show_view(&self, testid: &str) {
+        self.lab.find("nav.tabs button:nth-last-child(2)").eval("it?.click()");
+        self.lab.id(testid).dispatch_click();
+    }
+
     fn check_pane(&mut self, when: &str) {
         let mut found = self.eval_list(UNTRANSLATED_SCRIPT);
         if self.is_phone {
@@ -175,7 +181,7 @@ fn audit_all_states(audit: &mut PageAudit) {
     );
     audit.lab.find("[data-testid=quiz-result]:not([hidden])").wait();
     audit.check_page("quiz");
-    audit.lab.id("lesson-leave").dispatch_click();
+    audit.lab.id("lessons-button").dispatch_click();
     audit.lab.find("[data-testid=catalogue] li").wait();
     audit.check_page("catalogue");
     lab.open("?drill=put-value&seed=77&language=en-XA");
@@ -209,10 +215,10 @@ fn audit_in_use(audit: &mut PageAudit) {
         json!(member_selector(&first))
     ));
     audit.check_page("a member's actions");
-    audit.lab.id("side-members").dispatch_click();
+    audit.show_view("side-members");
     audit.lab.find(".inspector .one").wait();
     audit.check_page("a member");
-    audit.lab.id("view-cluster").dispatch_click();
+    audit.show_view("view-cluster");
     lab.act(json!({"kind": "play"}));
     lab.act(json!({"kind": "start", "member": first}));
     lab.act(json!({"kind": "heal"}));
@@ -222,7 +228,7 @@ fn audit_in_use(audit: &mut PageAudit) {
 fn audit_key_panel(audit: &mut PageAudit) {
     let lab = audit.lab;
     lab.exec_api("etcdctl put /registry/minions/n1 x; etcdctl put /registry/leases/a/b y");
-    audit.lab.id("side-keys").dispatch_click();
+    audit.show_view("side-keys");
     audit.lab.find("[data-testid=keys-grid] [data-key=name]").wait();
     audit.check_pane("keys");
     audit.lab.id("keys-sorted").dispatch_click();
@@ -230,15 +236,15 @@ fn audit_key_panel(audit: &mut PageAudit) {
     audit.lab.find("[data-testid=key-value]").wait();
     audit.check_pane("one key");
     lab.type_keys(Key::Escape);
-    audit.lab.id("side-metrics").dispatch_click();
+    audit.show_view("side-metrics");
     audit.lab.find("[data-testid=chart] svg text").wait();
     audit.lab.id("alerts-all").dispatch_click();
     audit.lab.find("[data-testid=alert][data-state=not-evaluated]").wait();
     audit.check_pane("metrics");
-    audit.lab.id("side-inside").dispatch_click();
+    audit.show_view("side-inside");
     audit.lab.find("[data-testid=inside-space]").wait();
     audit.check_pane("inside");
-    audit.lab.id("view-cluster").dispatch_click();
+    audit.show_view("view-cluster");
 }
 
 fn audit_dialogs(audit: &mut PageAudit) {

@@ -226,7 +226,8 @@ fn render_suggestions(props: &Props) -> Html {
     }
 }
 
-/// The buttons that switch between terminals. A single one is only a label.
+/// The buttons that switch between terminals. The shown one is only a label, if it is the only one
+/// or beside a guide.
 fn render_tabs(props: &Props) -> Html {
     if props.has_host_menu() {
         let has_unread = props.hosts.iter().any(|(_, is_unread)| *is_unread);
@@ -239,12 +240,16 @@ fn render_tabs(props: &Props) -> Html {
     }
 
     let tabs = Vec::from_iter(props.hosts.iter().filter(|it| props.has_tab(it)));
-    let tabs = match tabs[..] {
-        [(host, _)] => html! {
-            <b translate="no" data-testid="console-host" data-host={host.to_string()}>{ &**host }</b>
+    let has_label = tabs.len() == 1 || props.named_hosts.is_some();
+    let tab = |entry @ (host, _): &(Rc<str>, bool)| match has_label && *host == props.host {
+        true => html! {
+            <b key="shown" translate="no" data-testid="console-host" data-host={host.to_string()}>
+                { &**host }
+            </b>
         },
-        _ => tabs.into_iter().map(|it| render_host(props, it)).collect(),
+        false => render_host(props, entry),
     };
+    let tabs = Html::from_iter(tabs.into_iter().map(tab));
     html! { <div class="terminal-tabs" role="group" aria-label={say("Terminals")}>{ tabs }</div> }
 }
 

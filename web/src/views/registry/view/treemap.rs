@@ -122,6 +122,7 @@ pub(super) fn Treemap(Props { explorer: handle }: &Props) -> Html {
             </button>
         }
     };
+    let metrics = Html::from_iter(METRICS.map(metric));
     let chosen = METRICS.iter().find(|it| it.0 == explorer.metric).map_or("", |it| it.1);
     let metric_label = format!("{}: {}", say("Size by"), say(chosen)).into();
     html! {
@@ -134,7 +135,7 @@ pub(super) fn Treemap(Props { explorer: handle }: &Props) -> Html {
             </p>
             { render_tools(&["Size by"], html! {
                 <div class="treemap-metric">
-                    { render_menu("registry-metric", metric_label, say("Size by"), METRICS.map(metric).into_iter().collect()) }
+                    { render_menu("registry-metric", metric_label, say("Size by"), metrics) }
                 </div>
             }) }
             <div ref={pane} class="treemap-pane" tabindex="-1" {onkeydown}>

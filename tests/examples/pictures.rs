@@ -8,7 +8,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use etcd_lab_tests::browser::LabPage;
-use etcd_lab_tests::user::{enter_ok, focus_console, wait_for_leader, wait_for_new_leader};
+use etcd_lab_tests::user::{enter_ok, focus_console, wait_for_elected, wait_for_new_leader};
 use serde_json::json;
 
 const SIZE: (u32, u32) = (1366, 720);
@@ -69,10 +69,10 @@ fn main() {
 
     lab.resize(SIZE.0, SIZE.1);
     lab.open("?lesson=r1");
-    wait_for_leader(&lab);
+    wait_for_elected(&lab);
     take("learn");
     lab.open("?lesson=c1&present");
-    wait_for_leader(&lab);
+    wait_for_elected(&lab);
     take("demonstrate");
     open(&lab, "drill=lease-put");
     take("practise");
@@ -99,7 +99,7 @@ fn path(name: &str) -> PathBuf {
 
 fn open(lab: &LabPage, query: &str) {
     lab.open(&format!("?seed=4&{query}"));
-    wait_for_leader(lab);
+    wait_for_elected(lab);
     focus_console(lab);
 }
 

@@ -16,7 +16,7 @@ fn it_shows_versions_and_watchers_and_follows_a_seek_into_a_new_branch() {
     wait_for_leader(&lab);
     lab.id("side-keys").click();
     lab.id("keys-history").click();
-    lab.id("more-tabs").wait_for_text("View: History");
+    lab.id("more-tabs").wait_for_text("History");
     lab.id("history-notes").wait_for_text("No key has been written");
     lab.exec_api("etcdctl put a first; sleep 1");
     let before_ms = lab.state()["time_ms"].as_f64().unwrap() - 100.0;

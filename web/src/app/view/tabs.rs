@@ -11,7 +11,7 @@ use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::second_module::with_second_module;
 use crate::app::presenting::set_presenting;
 use crate::app::state::State;
-use crate::browser::language::{fill, say};
+use crate::browser::language::say;
 use crate::views::{Share, Tab, View};
 use crate::widgets::icons::{Icon, render_icon};
 use crate::widgets::menu::{render_item, render_menu, render_switch};
@@ -185,7 +185,7 @@ pub(crate) fn Tabs(props: &Props) -> Html {
     let in_menu = props.entries.iter().find(|it| it.is_shown && !it.is_main);
     let in_menu = in_menu.filter(|_| props.added.is_none());
     let label = match in_menu.filter(|_| props.layout.is_some()) {
-        Some(entry) => fill("View: {0}", &[&entry.title]).into(),
+        Some(entry) => entry.title.clone(),
         None => say("View"),
     };
 

@@ -17,7 +17,7 @@ fn a_visitor_gets_the_newest_release_until_they_choose_another() {
     lab.id("door-button").click();
     lab.id("door-v2-and-v3").click();
     lab.wait_until("the other cluster", || profile() == "3.5");
-    assert_eq!(enter_ok(&lab, "ETCDCTL_API=2 etcdctl set a 1"), "1\n");
+    assert_eq!(enter_ok(&lab, "sleep 1; ETCDCTL_API=2 etcdctl set a 1"), "1\n");
     assert_eq!(enter_ok(&lab, "etcdctl put a 1"), "OK\n");
 
     // The page reloads.

@@ -113,13 +113,13 @@ fn the_page_has_no_serious_violation_in_its_states() {
         audit("fresh");
         lab.exec_api("etcdctl put name Alice; etcdctl get nothing --oops");
         lab.act(json!({"kind": "kill", "member": "m2"}));
-        lab.find(&user::member_selector("m2")).click();
+        lab.find(user::member_selector("m2")).click();
         audit("in use");
         lab.id("why-member").click();
         lab.find("[data-testid=explanation] svg").wait();
         audit("explanation");
         lab.id("explanation-close").click();
-        lab.find(&user::member_selector("m1")).click();
+        lab.find(user::member_selector("m1")).click();
         lab.type_keys("y");
         for (name, open) in [
             ("keys", "[data-testid=keys-grid] [data-key=name]"),

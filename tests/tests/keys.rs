@@ -130,7 +130,7 @@ fn a_write_appears_automatically_and_flashes_once() {
     lab.id("key-back").click();
     lab.wait_until("it is gone", || rows(&lab).len() == 1);
     // Selecting a member switches to the member panel.
-    lab.find(&user::member_selector("m2")).click();
+    lab.find(user::member_selector("m2")).click();
     lab.wait_until("the member", || lab.id("act-stop").count() == 1);
 }
 

@@ -128,7 +128,7 @@ fn a_member_is_drawn_inside_its_machine_and_both_show_details(lab: &LabPage) {
     let table_text = || lab.id("machine-table").text();
     lab.wait_until("all machines", || table_text().contains("10.240.0.5"));
     lab.id("view-cluster").click();
-    lab.find(&user::member_selector(&leads)).dispatch_click();
+    lab.find(user::member_selector(&leads)).dispatch_click();
     lab.id("side-members").click();
     lab.find(".inspector").wait_for_text("https://10.240.0.10:2379");
     lab.wait_until("its own alone", || !table_text().contains("10.240.0.5"));

@@ -43,12 +43,13 @@ fn check_buttons(run: &mut InProcess, state: &str) {
     let has_kubeadm = run.lab().options().kubernetes;
     let before = frame(run);
     let member = before.members.last().expect("a member");
-    let etcdctl = |arguments| etcdctl_for(&before, has_kubeadm, &member.name, arguments).unwrap();
+    let etcdctl =
+        |arguments| etcdctl_for(&before, has_kubeadm, &member.name, arguments).expect("a command");
 
     let defragmented = press(run, &etcdctl("defrag"), Origin::View);
     assert!(defragmented.contains(&member.client_endpoint), "{state}: {defragmented}");
     let first = etcdctl_for(&before, has_kubeadm, &before.members[0].name, "endpoint status");
-    let status = press(run, &first.unwrap(), Origin::View);
+    let status = press(run, &first.expect("a command"), Origin::View);
     assert!(status.contains(&before.members[0].client_endpoint), "{state}: {status}");
     press(run, &put_edited_value(&etcdctl(""), "edited", state, false), Origin::View);
     assert!(press(run, &etcdctl("get edited"), Origin::View).contains(state), "{state}");

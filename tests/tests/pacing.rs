@@ -127,7 +127,7 @@ fn a_held_step_waits_for_a_slow_learner_and_marks_the_bet_afterwards() {
     lab.find("[data-testid=lesson-hold]:not([hidden])").wait();
     lab.find("[data-testid=predict-option][data-option='0']").click();
     lab.find(".options .chosen").wait();
-    lab.find(&user::member_selector("m2")).click();
+    lab.find(user::member_selector("m2")).click();
     lab.id("act-kill").click();
     lab.find("[data-name=m2][data-status=running]").wait_until_gone();
     lab.reload();
@@ -177,7 +177,7 @@ fn a_forecast_puts_its_command_into_the_terminal_and_the_removed_member_leaves()
     lab.id("view-cluster").click();
     lab.id("member").wait();
     // The replay of the removal still draws it.
-    lab.wait_until("the diagram", || lab.find(&user::member_selector("m4")).count() == 0);
+    lab.wait_until("the diagram", || lab.find(user::member_selector("m4")).count() == 0);
     lab.assert_clean();
 }
 
@@ -267,7 +267,7 @@ fn after_a_first_kill_the_election_is_plain_and_the_suggested_command_works() {
     user::enter_ok(&lab, "etcdctl put name Alice");
     lab.id("kill-leader").click();
     let leader = user::wait_for_new_leader(&lab, "m1");
-    let term = || lab.find(&user::member_selector(&leader)).attribute("data-term");
+    let term = || lab.find(user::member_selector(&leader)).attribute("data-term");
     lab.wait_until("term 3", || term().as_deref() == Some("3"));
     let chip = visible(&lab, "[data-testid=terminal] button")
         .into_iter()

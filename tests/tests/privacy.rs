@@ -277,7 +277,8 @@ impl Visitor {
     fn shared_texts(&self) -> Vec<(&'static str, String)> {
         let session = self.session();
         let log = session.log_until_moment();
-        let linked = |fragment: String| format!("{:?}", link::decode(&fragment).session.unwrap());
+        let linked =
+            |fragment: String| format!("{:?}", link::decode(&fragment).session.expect("a session"));
         let own = Session::from_log(String::new(), log.clone());
         let mut draft = Draft::new("", &log.options);
         draft.record(&log);
@@ -286,7 +287,7 @@ impl Visitor {
         vec![
             ("link", linked(link::encode(&own))),
             ("uncompressed link", linked(link::encode_uncompressed(&own))),
-            ("session file", format!("{:?}", file::decode(&file).session.unwrap())),
+            ("session file", format!("{:?}", file::decode(&file).session.expect("a session"))),
             ("script", script::export(&log, &[])),
             ("demonstration", draft.to_text()),
             (
@@ -321,7 +322,7 @@ fn check_session(seed: u64) {
         assert!(texts[0].1.contains(marker), "seed {seed}: the link lacks the typed {marker}");
     }
     let stored = file::encode(&visitor.session(), UploadPolicy::Reference).text;
-    let stored = format!("{:?}", file::decode(&stored).session.unwrap());
+    let stored = format!("{:?}", file::decode(&stored).session.expect("a session"));
     assert!(visitor.hidden.iter().all(|it| !stored.contains(it)), "seed {seed}: {stored}");
     assert!(
         visitor.uploaded.iter().all(|it| stored.contains(it)),
@@ -330,7 +331,7 @@ fn check_session(seed: u64) {
 
     // A reader of the link has every user, and logs in with the stand-in.
     let fragment = link::encode(&Session::from_log(String::new(), visitor.run.lab().log()));
-    let log = link::decode(&fragment).session.unwrap().log_until_moment();
+    let log = link::decode(&fragment).session.expect("a session").log_until_moment();
     let mut reader = Visitor { run: replay(&log), has_stand_ins: true, ..Visitor::new(seed) };
     let named = stand_ins(&log);
     for name in visitor.passwords.keys() {

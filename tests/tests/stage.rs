@@ -208,7 +208,7 @@ fn tapping_a_member_on_a_phone_shows_its_actions() {
     lab.find("[data-testid=lesson-goals] li").wait();
     lab.eval("[...document.querySelectorAll('.tabs button')].find((b) => b.textContent === 'Cluster').click()");
     let first = wait_for_leader(&lab);
-    lab.find(&user::member_selector(&first)).click();
+    lab.find(user::member_selector(&first)).click();
     lab.id("act-kill").click();
     user::wait_for_status(&lab, &first, "stopped");
     // The Next button is available in the current tab.

@@ -11,9 +11,11 @@ fn a_snapshot_is_summarised_without_values_and_damage_sets_the_exit_status() {
     let script = "etcdctl put $'a\\e[2J' hunter2; etcdctl put $'a\\e[2J' hunter3; \
                   etcdctl snapshot save s.db; etcdutl snapshot status s.db -w json";
     let (_, output, _) = lab(&["sh", "--copy-out", "s.db", "-c", script]);
-    let expected: Value = serde_json::from_str(output.lines().last().unwrap()).unwrap();
+    let mut expected: Value = serde_json::from_str(output.lines().last().unwrap()).unwrap();
     let (status, json, _) = lab(&["inspect", "s.db", "--json"]);
-    assert_eq!((status, &serde_json::from_str::<Value>(&json).unwrap()["status"]), (0, &expected));
+    let summary: Value = serde_json::from_str(&json).unwrap();
+    let version = expected.as_object_mut().unwrap().remove("version").unwrap();
+    assert_eq!((status, &summary["status"], &summary["storage_version"]), (0, &expected, &version));
     let (_, text, _) = lab(&["inspect", "s.db"]);
     assert!(text.contains("2 writes  a\\x1b[2J\n") && text.contains("etcdctl compact 3"), "{text}");
     assert!(!(text + &json).contains("hunter"));

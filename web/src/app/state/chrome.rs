@@ -115,12 +115,12 @@ impl State {
         let is_cramped = self.has_small_screen() && !has_headline && !is_presenting;
         let has_room = !is_cramped && !self.is_front_page();
         let has_time = needs_time || (has_room && !controls.is_calm);
+        let has_faults = !controls.hides_faults || self.session.diagram.selected.is_some();
+        let is_disconnected = self.session.params.is_attached && self.session.fatal.is_some();
         StageParts {
             has_tabs: true,
             has_headline,
-            has_actions: !is_cramped
-                && !(self.session.params.is_attached && self.session.fatal.is_some())
-                && (!controls.hides_faults || self.session.diagram.selected.is_some()),
+            has_actions: has_faults && !(is_cramped || is_disconnected),
             has_time: has_time && !(is_presenting && self.has_small_screen()),
             has_timeline: has_time
                 && has_room

@@ -4,6 +4,7 @@ use super::page::Page;
 use crate::activity::drill::Phase;
 use crate::activity::drill::results::{Outcome, Results};
 use crate::activity::drill::set::DrillSet;
+use crate::activity::drill::update::DrillEvent;
 use crate::activity::drill::update::DrillEvent::{
     BeginSet, EmptyLine, Hint, Look, Missed, Next, PatternsLoaded, Reset, RestoreSet, Skip,
     Solution,
@@ -105,6 +106,7 @@ fn the_nudge_precedes_the_hint_and_counts_as_help() {
 fn a_lookup_shows_neither_a_view_nor_tips() {
     let mut page = Page::new();
     page.open_drill("x", 1);
+    page.send(DrillEvent::Look);
     assert_eq!(page.state.stage(), Stage::Whole);
     page.open_drill("ask", 1);
     assert_eq!(page.state.stage(), Stage::Nothing);
@@ -164,6 +166,7 @@ fn an_empty_line_goes_on_only_once_the_pass_could_be_seen() {
 #[test]
 fn a_drill_picks_its_release_and_the_next_returns_to_the_learners() {
     let mut page = Page::new();
+    Rc::make_mut(&mut page.state.activities.drill).release = "3.4".into();
     page.open_drill("new", 1);
     assert_eq!(page.state.activities.drill.phase, Phase::Open);
     assert_eq!(page.state.activities.drill.release_for("new"), "3.7");

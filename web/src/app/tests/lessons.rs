@@ -194,10 +194,10 @@ fn a_progress_file_is_merged_and_another_file_is_refused() {
     let mut other = at_step(1);
     solve(&mut other, "b");
     other.send(ActivityEvent::Import("PNG".into()));
-    assert!(other.learning().load_error.is_some());
+    assert!(matches!(other.learning().import_result, Some(Err(_))));
     other.send(ActivityEvent::Import(page.learning().learner.progress.to_text()));
     assert_eq!(["a", "b"].map(|id| outcome(&other, id)), [Some(StepOutcome::Unaided); 2]);
-    assert_eq!(other.learning().load_error, None);
+    assert!(matches!(other.learning().import_result, Some(Ok(_))));
 }
 
 /// Stored values with every kind of record, each as the page writes it.
@@ -258,9 +258,8 @@ fn the_damaged_lines_of_a_progress_file_are_reported_and_the_others_loaded() {
         "etcd-lab progress 1\n\nday v1 x\ndrill 7\nexam 0 ?\nstep v1 a alone".into(),
     ));
     assert_eq!(outcome(&page, "a"), Some(StepOutcome::Unaided));
-    assert!(
-        page.learning().load_error.as_ref().unwrap().ends_with("3 in all, beginning at line 3.")
-    );
+    let error = page.learning().import_result.clone().unwrap().unwrap_err();
+    assert!(error.ends_with("3 in all, beginning at line 3."), "{error}");
 }
 
 #[test]

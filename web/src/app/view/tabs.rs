@@ -102,9 +102,10 @@ fn list_entries(state: &State, screen: &Screen) -> Vec<Entry> {
         title: view.title(),
         testid: view.testid(),
         is_shown: *view == state.view() && (has_view || is_beside),
-        is_main: match is_calm {
-            true => names().any(|name| view.is_named(name)),
-            false => views.len() < View::ALL.len() || View::MAIN.contains(view),
+        is_main: if is_calm {
+            names().any(|name| view.is_named(name))
+        } else {
+            views.len() < View::ALL.len() || View::MAIN.contains(view)
         },
     };
     let mut entries = Vec::from_iter(views.iter().map(view));
@@ -128,9 +129,10 @@ fn list_entries(state: &State, screen: &Screen) -> Vec<Entry> {
         title: tab.title(),
         testid: tab.testid(),
         is_shown: state.page.tab == Some(*tab),
-        is_main: match is_calm {
-            true => names().any(|name| tab.is_named(name)),
-            false => state.main_tabs().contains(tab),
+        is_main: if is_calm {
+            names().any(|name| tab.is_named(name))
+        } else {
+            state.main_tabs().contains(tab)
         },
     }));
     entries

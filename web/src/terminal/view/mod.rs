@@ -65,7 +65,7 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
     let is_paging = props.pager.is_some() || props.is_editing;
     // A hidden field cannot take the focus, so it has to wait for this render.
     let was_paging = use_mut_ref(|| false);
-    use_effect_with(props.pager.is_some(), {
+    use_effect_with(is_paging, {
         let terminal = props.terminal.clone();
         move |is_paging| {
             if was_paging.replace(*is_paging) && !is_paging {
@@ -241,13 +241,15 @@ fn render_tabs(props: &Props) -> Html {
 
     let tabs = Vec::from_iter(props.hosts.iter().filter(|it| props.has_tab(it)));
     let has_label = tabs.len() == 1 || props.named_hosts.is_some();
-    let tab = |entry @ (host, _): &(Rc<str>, bool)| match has_label && *host == props.host {
-        true => html! {
+    let tab = |entry @ (host, _): &(Rc<str>, bool)| {
+        if !has_label || *host != props.host {
+            return render_host(props, entry);
+        }
+        html! {
             <b key="shown" translate="no" data-testid="console-host" data-host={host.to_string()}>
                 { &**host }
             </b>
-        },
-        false => render_host(props, entry),
+        }
     };
     let tabs = Html::from_iter(tabs.into_iter().map(tab));
     html! { <div class="terminal-tabs" role="group" aria-label={say("Terminals")}>{ tabs }</div> }

@@ -111,6 +111,8 @@ pub struct LabPage {
     server: PageServer,
     /// The page may not have drawn the effect of the last key yet.
     pub(crate) has_undrawn_input: Cell<bool>,
+    /// While a condition is polled: whether one of its scripts has met an element that is not there yet.
+    has_missed_element: Cell<Option<bool>>,
     _lock: Option<BrowserLock>,
 }
 
@@ -229,6 +231,7 @@ impl LabPage {
             tab: Tab::open(motion, bounds, sharing),
             server: page(),
             has_undrawn_input: Cell::new(false),
+            has_missed_element: Cell::new(None),
             _lock: turn,
         };
         let timeouts =
@@ -365,12 +368,18 @@ impl LabPage {
         }
     }
 
-    /// Polls until `condition` holds; panics after [`TIMEOUT`].
+    /// Polls until `condition` holds; panics after [`TIMEOUT`]. It does not hold while one of its scripts
+    /// reads from `null`, because a view enters the document only when it is drawn.
     #[track_caller]
     pub fn wait_until(&self, description: &str, condition: impl Fn() -> bool) {
         let start = Instant::now();
         let mut looks = Backoff::default();
-        while !condition() {
+        let holds = || {
+            let outer = self.has_missed_element.replace(Some(false));
+            let holds = condition();
+            self.has_missed_element.replace(outer) == Some(false) && holds
+        };
+        while !holds() {
             assert!(
                 start.elapsed() < TIMEOUT,
                 "timed out waiting for {description}; the page shows {}; the log:\n{}",
@@ -384,10 +393,13 @@ impl LabPage {
     /// Runs statements in the page; `return` gives the value.
     pub fn eval(&self, script: &str) -> Value {
         self.await_draw();
-        or_fail(
-            self.webdriver().post("/execute/sync", json!({"script": script, "args": []})),
-            script,
-        )
+        match self.webdriver().post("/execute/sync", json!({"script": script, "args": []})) {
+            Err(error) if error.contains("null") && self.has_missed_element.get().is_some() => {
+                self.has_missed_element.set(Some(true));
+                Value::Null
+            }
+            result => or_fail(result, script),
+        }
     }
 
     /// Awaits an expression in the page, with `args`; panics when it rejects or takes too long.

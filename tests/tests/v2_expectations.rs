@@ -7,7 +7,7 @@ use serde_json::Value;
 const COMMAND_US_MAX: u64 = 60_000_000;
 
 fn start_session() -> InProcess {
-    let options = SessionOptions { seed: 1, v2: true, ..SessionOptions::default() };
+    let options = SessionOptions { seed: 1, v2: true, ..SessionOptions::with_profile("3.4") };
     let mut session = InProcess::new(Lab::try_new(options).expect("a session"));
     session.run_to_first_leader(60_000_000).expect("a leader");
     session.run_until(session.lab().now() + 1_000_000);

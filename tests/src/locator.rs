@@ -117,7 +117,8 @@ impl Locator<'_> {
                 None => {}
             }
             // Other drivers refuse to click an SVG group, so press the mouse button on its centre.
-            if is_chromium() {
+            // An option has no box of its own.
+            if is_chromium() || self.eval("return it?.localName") == "option" {
                 web.post(&format!("{element}/click"), json!({}))
             } else {
                 web.click_centre(element)

@@ -67,7 +67,7 @@ impl Controls {
     }
 
     /// Whether an open bet leaves out the control with this label.
-    pub(crate) fn defers(&self, english: &'static str) -> bool {
+    pub(crate) fn leaves_out_for_bet(&self, english: &'static str) -> bool {
         self.is_calm && self.is_betting && !self.names(english)
     }
 

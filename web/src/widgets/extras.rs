@@ -21,6 +21,12 @@ pub(crate) enum Extra {
     Frame,
     /// The menu beside a selected member, which repeats the buttons below the diagram.
     MemberMenu,
+    /// Fields, lists and hints for someone who works alone. A presentation has none.
+    SelfStudy,
+    /// Notes and side panels, which are too small for a slide.
+    SmallPrint,
+    /// A view's own sentence, unless a slide's title replaces it.
+    Sentence,
 }
 
 /// The default has every extra.
@@ -29,11 +35,17 @@ pub(crate) struct Selection {
     pub(crate) absent: Vec<Extra>,
     /// The labels that the guide's text names.
     pub(crate) names: Vec<String>,
+    pub(crate) is_slide: bool,
 }
 
 impl Selection {
     pub(crate) fn has(&self, extra: Extra) -> bool {
         !self.absent.contains(&extra)
+    }
+
+    /// The class with which a component's sheet styles it for a slide.
+    pub(crate) fn slide_class(&self) -> Option<&'static str> {
+        self.is_slide.then_some("on-slide")
     }
 }
 

@@ -95,6 +95,8 @@ pub(crate) enum Listing {
     WithDetail,
     /// The last few steps up to the current one. Those ahead would give the outcome away.
     Unfolding,
+    /// Only the current step, with its detail.
+    Current,
 }
 
 const UNFOLDING_STEPS: usize = 3;
@@ -230,7 +232,7 @@ impl Player {
                         <b>{ at + 1 }</b>
                         <span>
                             { render_code_spans(&step.caption.title) }
-                            if listing == Listing::WithDetail && current.is_some() {
+                            if matches!(listing, Listing::WithDetail | Listing::Current) && current.is_some() {
                                 <i>{ render_code_spans(&step.caption.detail) }</i>
                             }
                         </span>
@@ -239,10 +241,12 @@ impl Player {
                 </li>
             }
         };
-        let count = if listing == Listing::Unfolding { UNFOLDING_STEPS } else { steps.len() };
-        let end = self.position.step.map_or(steps.len(), |shown| shown + 1);
-        let shown =
-            if listing == Listing::Unfolding { &steps[..end.min(steps.len())] } else { steps };
+        let end = self.position.step.map_or(steps.len(), |shown| steps.len().min(shown + 1));
+        let (shown, count) = match listing {
+            Listing::Titles | Listing::WithDetail => (steps, steps.len()),
+            Listing::Unfolding => (&steps[..end], UNFOLDING_STEPS),
+            Listing::Current => (&steps[..end], 1),
+        };
         shown.iter().enumerate().skip(shown.len().saturating_sub(count)).map(entry).collect()
     }
 }

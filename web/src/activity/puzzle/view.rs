@@ -9,6 +9,7 @@ use crate::browser::site::Embed;
 use crate::session::section::Section;
 use crate::session::state::Position;
 use crate::views::board::{BoardEvent, BoardPanes, render_properties};
+use crate::widgets::extras::use_extras;
 use crate::widgets::player::{Autoplay, Button, Command, Player, use_player};
 use crate::widgets::render_if;
 use crate::widgets::{ByIdentity, player};
@@ -44,6 +45,7 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     let Props { page, puzzle, position, hints, .. } = props;
     // The step of the replay with the rule on.
     let step = use_state_eq(|| None);
+    let is_slide = use_extras().is_slide;
     // A link may come from another version of the puzzle, or from no puzzle at all.
     let is_genuine = page.session_state().branches.log().inputs.starts_with(&puzzle.start().inputs);
     let verdict = position.verdict.as_ref().filter(|_| is_genuine);
@@ -129,6 +131,10 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     let sender = page.clone();
     let hints_left = puzzle.text.hints.len().saturating_sub(*hints);
     let hint = |(at, text): (usize, &String)| html! { <li key={at}>{ text }</li> };
+    // A slide opens with the rule and the goal. From the first move on, that move's explanation
+    // replaces the rule, and a win replaces the goal.
+    let has_rules = !is_slide || board.moves.is_empty() || replayed.is_some();
+    let has_goal = replayed.is_none() && !(is_slide && is_won);
     let state = match verdict {
         Some(Verdict::Won(_)) => "won",
         Some(Verdict::Lost | Verdict::Void) => "lost",
@@ -151,12 +157,14 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
                 data-puzzle={puzzle.id.clone()}
                 data-verdict={state}
             >
-                <p class="hint">{ describe_place(props) }</p>
-                <h2>{ &puzzle.text.title }</h2>
+                if !is_slide {
+                    <p class="hint">{ describe_place(props) }</p>
+                    <h2>{ &puzzle.text.title }</h2>
+                }
                 { crate::browser::language::render_fallback_note(&text_language(props)) }
-                { render_rules(puzzle, replayed.is_some()) }
-                <p class="puzzle-situation" hidden={is_won}>{ &puzzle.text.situation }</p>
-                <p hidden={replayed.is_some()}>
+                { render_if(has_rules, || render_rules(puzzle, replayed.is_some())) }
+                <p class="puzzle-situation" hidden={is_won || is_slide}>{ &puzzle.text.situation }</p>
+                <p hidden={!has_goal}>
                     <b>{ say("Your goal:") }</b>
                     { " " }
                     { &puzzle.text.goal }

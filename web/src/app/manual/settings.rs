@@ -7,6 +7,7 @@ use crate::app::library::open_section;
 use crate::browser::language::say;
 use crate::session::section::Section;
 use crate::views::board::render_properties;
+use crate::widgets::extras::{Extra, render_extra};
 use frame::board::whiteboard::Logs;
 use frame::board::{Board, BoardMember, Command, Puzzle, Rule};
 use yew::prelude::*;
@@ -37,6 +38,7 @@ pub(super) fn render_settings(
         let command = Command::HoldWrites { members: held.map(|it| it.name.clone()).collect() };
         checkbox(&member.name, member.name.clone().into(), member.holds_writes, command)
     };
+    let is_slide = controller.state().slide().is_some();
     let off = |rule: &Rule| html! { <p>{ say(rule.statement()) }</p> };
     let (title, leave) = match drawn {
         Some((puzzle, logs)) => (
@@ -44,7 +46,7 @@ pub(super) fn render_settings(
             render_back_button(&controller.activity(), logs),
         ),
         None => (
-            html! { <h2>{ say("Manual mode") }</h2> },
+            render_extra(Extra::SmallPrint, html! { <h2>{ say("Manual mode") }</h2> }),
             render_button(controller, say("Leave manual mode"), "", "manual-off", |it| {
                 set_manual_mode(it, false)
             }),
@@ -57,7 +59,7 @@ pub(super) fn render_settings(
                 <p>{ say("You control every message, timer, disk write and crash.") }</p>
                 <div
                     class="board-rule off"
-                    hidden={board.rules_off.is_empty()}
+                    hidden={board.rules_off.is_empty() || (is_slide && !board.moves.is_empty())}
                     data-testid="board-rules-off"
                 >
                     <b>{ say("Rule switched off") }</b>

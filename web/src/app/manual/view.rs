@@ -12,6 +12,7 @@ use crate::session::handle::SessionOwner;
 use crate::session::state::Position;
 use crate::views::board::BoardPanes;
 use crate::widgets::ByIdentity;
+use crate::widgets::extras::use_extras;
 use frame::ToLab;
 use frame::board::whiteboard::{Kind, Question};
 use frame::board::{Board, Puzzle, Rule};
@@ -73,6 +74,7 @@ pub(crate) fn render_manual_mode(controller: ControllerHandle, state: &State) ->
 fn ManualMode(props: &ManualProps) -> Html {
     let controller = &props.controller;
     let puzzle = use_puzzle(controller, props.puzzle_id.clone());
+    let slide = use_extras().slide_class();
     use_effect_with((props.version, puzzle.clone()), {
         let controller = controller.clone();
         move |(version, puzzle)| {
@@ -114,7 +116,9 @@ fn ManualMode(props: &ManualProps) -> Html {
     if let Some((id, pages)) = sheet.zip(pages) {
         let page = (pages.sheet)(controller.activity(), id, props.allows_help);
         let page = html! {
-            <div key="whiteboard" class="whiteboard" role="main" hidden={is_hidden}>{ page }</div>
+            <div key="whiteboard" class={classes!("whiteboard", slide)} role="main" hidden={is_hidden}>
+                { page }
+            </div>
         };
         return html! { <div class="manual"><div />{ for [page] }</div> };
     }

@@ -11,9 +11,10 @@ use crate::app::controller::Controller;
 use crate::app::controller::effects::notify;
 use crate::app::controller::handle::{ControllerHandle, click_callback, render_button};
 use crate::app::state::State;
+use crate::browser::dom::element_by_selector;
 use crate::browser::language::say;
 use gloo::events::EventListener;
-use gloo::timers::callback::Timeout;
+use gloo::timers::callback::Interval;
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -22,6 +23,8 @@ use yew::prelude::*;
 
 /// The controls fade this long after the pointer has last moved.
 const CONTROLS_MS: u32 = 3_000;
+/// They stay while one of them is in use.
+const IN_USE: &str = ":is(button, summary, a, select):focus-visible, .menu[open]";
 
 pub(crate) fn render_present_bar(controller: &ControllerHandle, state: &State) -> Html {
     if !state.page.is_presenting {
@@ -37,9 +40,14 @@ pub(crate) fn render_present_bar(controller: &ControllerHandle, state: &State) -
     let has_board = state.shows_board(controller);
     let has_panes = !has_board && !state.page.library.is_open() && state.activities.story.is_none();
     let resume = |controller: &Rc<Controller>| notify(controller, LessonEvent::ReturnToScript);
-    let has_left_script = state.has_left_script() && learning.assigned_item().is_none();
+    let is_slide = state.slide().is_some();
+    let has_left_script = is_slide && state.has_left_script() && learning.assigned_item().is_none();
     html! {
-        <section class="present-bar" aria-label={say("Presentation")} data-testid="present-bar">
+        <section
+            class={classes!("present-bar", is_slide.then_some("on-slide"))}
+            aria-label={say("Presentation")}
+            data-testid="present-bar"
+        >
             <Listener controller={controller.clone()} />
             <p lang={lesson.map(|it| it.language.clone())}>{ lesson.map(|it| it.title.clone()) }</p>
             <div class="slide-controls">
@@ -48,9 +56,9 @@ pub(crate) fn render_present_bar(controller: &ControllerHandle, state: &State) -
                         { render_button(controller, say("Return to the script"), "", "lesson-script", resume) }
                     </span>
                 }
-                if has_board || state.session.is_explaining() {
+                if is_slide && (has_board || state.session.is_explaining()) {
                     { render_button(controller, say("Exit"), "", "present-exit", |it| set_presenting(it, false)) }
-                } else {
+                } else if is_slide {
                     { render_open_button(controller) }
                 }
                 if has_panes {
@@ -88,9 +96,9 @@ fn Listener(props: &Props) -> Html {
     Html::default()
 }
 
-fn listen(controller: Rc<Controller>) -> Option<[EventListener; 4]> {
+fn listen(controller: Rc<Controller>) -> Option<[EventListener; 5]> {
     let root = web_sys::window()?.document()?.document_element()?;
-    let timer = Rc::new(Cell::new(None::<Timeout>));
+    let timer = Rc::new(Cell::new(None::<Interval>));
     let reveal_on = |name: &'static str, is_wanted: fn(&web_sys::Event) -> bool| {
         let own = root.clone();
         let timer = Rc::clone(&timer);
@@ -98,8 +106,10 @@ fn listen(controller: Rc<Controller>) -> Option<[EventListener; 4]> {
             if is_wanted(event) {
                 let own = own.clone();
                 let _ = own.set_attribute("data-pointing", "");
-                timer.set(Some(Timeout::new(CONTROLS_MS, move || {
-                    _ = own.remove_attribute("data-pointing")
+                timer.set(Some(Interval::new(CONTROLS_MS, move || {
+                    if element_by_selector(IN_USE).is_none() {
+                        _ = own.remove_attribute("data-pointing");
+                    }
                 })));
             }
         })
@@ -117,6 +127,7 @@ fn listen(controller: Rc<Controller>) -> Option<[EventListener; 4]> {
     Some([
         reveal_on("pointermove", |_| true),
         reveal_on("pointerdown", |_| true),
+        reveal_on("focusin", |_| element_by_selector(IN_USE).is_some()),
         reveal_on("keydown", |event| {
             event.dyn_ref::<KeyboardEvent>().is_some_and(|it| it.key() == "Tab")
         }),

@@ -35,6 +35,13 @@ pub(crate) struct Parts {
     pub(crate) has_terminal: bool,
 }
 
+impl State {
+    /// On a large screen, a presentation shows slides. A small one keeps its panes.
+    pub(crate) fn slide(&self) -> Option<Parts> {
+        (self.page.is_presenting && !self.has_small_screen()).then(|| Parts::of(self))
+    }
+}
+
 impl Parts {
     pub(crate) fn of(state: &State) -> Parts {
         let learning = &state.activities.learning;
@@ -118,7 +125,7 @@ pub(crate) fn render_output(controller: &ControllerHandle, state: &State) -> Htm
     let needs_replay = learning.is_presented(state)
         && learning.has_settled(state)
         && learning.active_run().presentation.replay.is_none();
-    let page = Parts::of(state).output;
+    let page = state.slide().and_then(|it| it.output);
     html! { <Output controller={controller.clone()} {page} {needs_replay} /> }
 }
 

@@ -125,7 +125,7 @@ impl State {
             has_timeline: has_time
                 && has_room
                 && !is_presenting
-                && (!controls.defers("Timeline") || self.session.is_in_the_past()),
+                && (!controls.leaves_out_for_bet("Timeline") || self.session.is_in_the_past()),
         }
     }
 
@@ -154,7 +154,7 @@ impl State {
         let explains = self.offers_explanations()
             && self.session.timeline.comparison.is_none()
             && !Embed::is_single_pane()
-            && !screen.controls.defers("Why?");
+            && !screen.controls.leaves_out_for_bet("Why?");
         let absent = [
             (Extra::Tools, is_calm && !self.added_controls.tools),
             (
@@ -167,8 +167,21 @@ impl State {
             (Extra::Frame, screen.stage == Stage::View),
             (Extra::MemberMenu, is_guided && !self.has_small_screen()),
         ];
+        let mut extras = self.presentation_extras();
+        extras.absent.extend(absent.into_iter().filter(|it| it.1).map(|it| it.0));
+        Selection { names: screen.controls.names.clone(), ..extras }
+    }
+
+    /// What a presentation leaves out, whatever it shows.
+    pub(crate) fn presentation_extras(&self) -> Selection {
+        let slide = self.slide();
+        let absent = [
+            (Extra::SelfStudy, self.page.is_presenting),
+            (Extra::SmallPrint, slide.is_some()),
+            (Extra::Sentence, slide.as_ref().is_some_and(|it| it.title.is_some())),
+        ];
         let absent = absent.into_iter().filter(|it| it.1).map(|it| it.0).collect();
-        Selection { absent, names: screen.controls.names.clone() }
+        Selection { absent, names: Vec::new(), is_slide: slide.is_some() }
     }
 }
 

@@ -50,6 +50,7 @@ pub(crate) fn render_lesson_pane(controller: &ControllerHandle, state: &State) -
             && !state.activities.learning.active_run().is_playing_script()
             && state.session.frame.hosts.iter().any(|host| host.busy),
         is_presenting: state.page.is_presenting,
+        slide: state.slide().map(|it| it.names()),
         has_left_script: state.has_left_script(),
         is_small: state.has_small_screen(),
         pane: state.page.pane,

@@ -28,6 +28,10 @@ pub(crate) fn render_main_pane(
     let is_comparing = state.session.timeline.comparison.is_some();
     let lazy_if = |is_shown, part| render_if(is_shown, || render_lazy(controller, state, part));
     let is_presenting = state.page.is_presenting;
+    let slide = state.slide();
+    let has_title = slide.as_ref().is_some_and(|it| it.title.is_some());
+    let has_head =
+        parts.has_headline || has_title || (slide.is_some() && !state.has_own_headline());
     let class = classes!(
         "pane",
         "cluster",
@@ -44,6 +48,7 @@ pub(crate) fn render_main_pane(
             {class}
             aria-label={say("Cluster")}
             data-testid="stage"
+            data-slide={slide.as_ref().map(|it| it.names())}
             data-layout={state.layout(screen).as_str()}
             data-lanes={state.lane_count().to_string()}
             data-share={share.map(Share::as_str)}
@@ -51,8 +56,8 @@ pub(crate) fn render_main_pane(
             data-spots={state.activities.learning.highlight_tokens()}
         >
             { render_if(parts.has_tabs, || html! { <Tabs ..tabs::Props::new(controller, state, screen) /> }) }
-            <div class="stage-head" hidden={!parts.has_headline && !is_presenting}>
-                { lazy_if(is_presenting, LazyComponent::SlideTitle) }
+            <div class="stage-head" hidden={!has_head}>
+                { lazy_if(slide.is_some(), LazyComponent::SlideTitle) }
                 { render_if(parts.has_headline, || render_headline(controller, state, screen, controls)) }
             </div>
             <div class="stage-body" hidden={is_comparing}>
@@ -60,7 +65,7 @@ pub(crate) fn render_main_pane(
                     render_view(controller, state, screen)
                 }) }
                 { render_if(share.is_some(), || render_detail_tab(controller, state, screen)) }
-                { render_if(share.is_some_and(|it| it != Share::All), || html! {
+                { render_if(!is_presenting && share.is_some_and(|it| it != Share::All), || html! {
                     <Splitter
                         controller={controller.clone()}
                         edge={SplitterId::Tabs}
@@ -120,7 +125,10 @@ fn render_headline(
 
 fn render_actions(controller: &ControllerHandle, state: &State, controls: &Controls) -> Html {
     let diagram = &state.session.diagram;
-    let has_note = state.shows_diagram() && diagram.selected.is_none() && !controls.is_calm;
+    let has_note = state.shows_diagram()
+        && diagram.selected.is_none()
+        && !controls.is_calm
+        && state.slide().is_none();
     html! {
         <div class="stage-actions">
             <div class="note-slot">
@@ -152,7 +160,7 @@ fn render_time_controls(controller: &ControllerHandle, state: &State, controls: 
         <TimeControls
             controller={controller.clone()}
             is_paused={frame.held}
-            has_play={!(controls.defers("Play") && controls.defers("Pause"))}
+            has_play={!(controls.leaves_out_for_bet("Play") && controls.leaves_out_for_bet("Pause"))}
             speed={(has_menus && !(is_narrow && frame.held)).then_some(frame.speed)}
             has_steps={(has_menus && has_steps) || controls.names("Step")}
             branch_controls={render_if(!state.page.is_presenting, || {
@@ -211,10 +219,11 @@ fn render_detail_tab(controller: &ControllerHandle, state: &State, screen: &Scre
     };
     // Only the Raft log goes back in time with the diagram.
     let is_replaying = state.session.diagram.replays.is_playing() && state.shows_diagram();
+    let has_note = is_replaying && tab != Tab::Log && state.slide().is_none();
     html! {
         <section class="details" aria-label={tab.title()}>
             <div class="tab-slot"><div key={tab.testid()} class="tab">{ view }</div></div>
-            <span class="chip present-note" hidden={!is_replaying || tab == Tab::Log}>
+            <span class="chip present-note" hidden={!has_note}>
                 { say("This tab shows the present, not the replay") }
             </span>
         </section>

@@ -158,8 +158,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let needs = layout_needs(&state, &screen);
     let Needs { layout, sizes: panes, .. } = needs;
     let grid = arrange(&needs);
-    let is_slide = needs.is_presenting && Viewport::of(needs.window) == Viewport::Large;
-    let slide = is_slide.then(|| crate::app::presenting::slide::Parts::of(&state));
+    let slide = state.slide();
+    let is_slide = slide.is_some();
     let main = use_grid(&grid, panes.tabs, if is_slide { slide_scale(needs.window) } else { 1.0 });
     let is_guide_resizable =
         grid.shows(Slot::Guide) && Viewport::of(needs.window) == Viewport::Large && !is_slide;
@@ -216,7 +216,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
             />
             { lazy(LazyComponent::Story) }
             { lazy_if(!has_story, LazyComponent::Teaching) }
-            { lazy_if(!has_story && !is_covered, LazyComponent::ManualMode) }
+            <ContextProvider<Selection> context={state.presentation_extras()}>
+                { lazy_if(!has_story && !is_covered, LazyComponent::ManualMode) }
+            </ContextProvider<Selection>>
             { render_if(has_strips && state.shows_welcome(), || html! {
                 <Welcome
                     controller={controller.clone()}
@@ -256,7 +258,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                 { render_if(is_guide_resizable, || html! {
                     <Splitter controller={controller.clone()} edge={SplitterId::Lesson} {panes} />
                 }) }
-                { render_if(grid.is_resizable && !Embed::is_single_pane(), || html! {
+                { render_if(grid.is_resizable && !Embed::is_single_pane() && !needs.is_presenting, || html! {
                     <Splitter controller={controller.clone()} {edge} {panes} />
                 }) }
             </main>

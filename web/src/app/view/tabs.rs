@@ -219,13 +219,17 @@ fn render_present_button(props: &Props) -> Html {
     let is_on = props.is_presenting;
     html! {
         <button
-            class="borderless present"
+            class={classes!("borderless", "present", is_on.then_some("exit"))}
             title={say("Larger text and fewer controls, for a projector")}
             data-testid="present"
             onclick={click_callback(&props.controller, move |it| set_presenting(it, !is_on))}
         >
-            { render_icon(Icon::Present) }
-            <span>{ say(if is_on { "Exit" } else { "Present" }) }</span>
+            if is_on {
+                { say("Exit") }
+            } else {
+                { render_icon(Icon::Present) }
+                <span>{ say("Present") }</span>
+            }
         </button>
     }
 }

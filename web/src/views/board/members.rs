@@ -2,6 +2,7 @@
 
 use super::Table;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::log_grid::{Extent, LogGridView};
 use crate::widgets::menu::render_menu;
 use draw::board::{
@@ -38,15 +39,17 @@ impl Table<'_> {
                     <div class="board-log"><span />{ self.render_cells(None) }</div>
                 </div>
                 <ul>{ for self.board.members.iter().map(|it| self.render_member(it, draft)) }</ul>
-                <p class="hint">
-                    {
-                        say("A cell shows its term. It is solid once the member knows that the entry is \
-                            committed, and dotted while it is not on disk. Each new leader appends \
-                            an empty entry.")
-                    }
-                    { " " }
-                    { (*columns(self.board).start() > 1).then(|| say("Earlier indexes are the same everywhere.")) }
-                </p>
+                { render_extra(Extra::SmallPrint, html! {
+                    <p class="hint">
+                        {
+                            say("A cell shows its term. It is solid once the member knows that the entry is \
+                                committed, and dotted while it is not on disk. Each new leader appends \
+                                an empty entry.")
+                        }
+                        { " " }
+                        { (*columns(self.board).start() > 1).then(|| say("Earlier indexes are the same everywhere.")) }
+                    </p>
+                }) }
             </div>
         }
     }

@@ -2,6 +2,7 @@
 
 use super::Table;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::extras::{Extra, render_extra};
 use draw::board::{message_detail, message_title};
 use frame::board::{Message, MessageAction, Move};
 use yew::prelude::*;
@@ -21,9 +22,11 @@ impl Table<'_> {
                 <ol tabindex="0" data-figure="" data-testid="board-messages">
                     { for messages.iter().map(|it| self.render_message(it)) }
                 </ol>
-                <p class="hint">
-                    { say("Nothing happens until you choose it. Heartbeats that change nothing are left out.") }
-                </p>
+                { render_extra(Extra::SmallPrint, html! {
+                    <p class="hint">
+                        { say("Nothing happens until you choose it. Heartbeats that change nothing are left out.") }
+                    </p>
+                }) }
             </section>
         }
     }

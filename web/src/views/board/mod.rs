@@ -5,6 +5,7 @@ mod messages;
 
 use crate::browser::language::{current_language, fill, say};
 use crate::widgets::ByIdentity;
+use crate::widgets::extras::{Extra, render_extra, use_extras};
 use crate::widgets::save_picture::render_picture_menu;
 use draw::board::{explain, move_count, played_label};
 use draw::log::LogGrid;
@@ -75,6 +76,7 @@ impl Table<'_> {
 pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
     let PanesProps { on_event, board, .. } = props;
     let language = current_language();
+    let has_small_print = use_extras().has(Extra::SmallPrint);
     // The group move whose peers are being chosen, and the earlier move whose explanation is shown.
     let draft = use_state_eq(|| None::<Move>);
     let explained = use_state_eq(|| None::<usize>);
@@ -146,7 +148,7 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
                 { props.children.clone() }
             </section>
             <section class="pane board-logs" aria-label={say("Raft log")}>
-                <div class="board-head">
+                <div class="board-head" hidden={!has_small_print}>
                     <h2>
                         { say(if props.is_replay { "Replay with the rule on" } else { "Raft log" }) }
                     </h2>
@@ -167,7 +169,12 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
                     { table.render_members(&draft) }
                     { table.render_requests() }
                 </div>
-                <p class="board-explanation" role="status" data-testid="board-explanation">
+                <p
+                    class="board-explanation"
+                    role="status"
+                    hidden={!has_small_print && board.moves.is_empty()}
+                    data-testid="board-explanation"
+                >
                     { render_explanation(board, shown) }
                 </p>
             </section>
@@ -206,10 +213,11 @@ pub(crate) struct RootProps {
 /// The outermost element of a page that shows a board, with the attributes that programs read.
 #[component]
 pub(crate) fn BoardRoot(props: &RootProps) -> Html {
+    let slide = use_extras().slide_class();
     html! {
         <div
             ref={props.node.clone()}
-            class={props.class}
+            class={classes!(props.class, slide)}
             role="main"
             hidden={props.is_hidden}
             data-testid="board"
@@ -302,9 +310,6 @@ pub(crate) fn render_properties(board: &Board, targets: &[Property]) -> Html {
             </li>
         })
     };
-    html! {
-        <ul class="board-properties">
-            { for board.properties.iter().enumerate().filter_map(row) }
-        </ul>
-    }
+    let rows = board.properties.iter().enumerate().filter_map(row);
+    render_extra(Extra::SmallPrint, html! { <ul class="board-properties">{ for rows }</ul> })
 }

@@ -226,7 +226,9 @@ fn MembershipView(props: &Props) -> Html {
                 { render_extra(Extra::Frame, view.render_preview()) }
             </div>
             { render_tools(&[], view.render_journey()) }
-            { render_extra(Extra::Details, render_forecasts(props)) }
+            if extras.has(Extra::SmallPrint) {
+                { render_extra(Extra::Details, render_forecasts(props)) }
+            }
         </div>
     }
 }

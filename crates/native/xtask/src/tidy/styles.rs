@@ -9,13 +9,8 @@ const WIDTHS: [u32; 6] = [359, 559, 820, 1100, 1340, 1599];
 /// The breakpoints in pixels, as `max-height` values.
 const HEIGHTS: [u32; 5] = [359, 520, 599, 700, 860];
 
-/// The sheets of the page as a whole: its panes, its slides, and what surrounds it.
-const PAGE_SHEETS: [&str; 4] = [
-    "web/src/app/layout.css",
-    "web/src/app/presenting/presenting.css",
-    "web/src/app/slides/slides.css",
-    "web/styles/",
-];
+/// The sheets of the page as a whole: its panes, and what surrounds it.
+const PAGE_SHEETS: [&str; 2] = ["web/src/app/layout.css", "web/styles/"];
 /// The elements that only those may name.
 const PAGE: [&str; 5] = ["html", "body", "#app", ".page", "main"];
 /// The attributes of the root element.

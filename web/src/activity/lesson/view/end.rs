@@ -29,6 +29,7 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
         let page = props.page.clone();
         let question_view = QuestionView {
             has_links: props.is_small,
+            is_on_slide: props.slide.is_some(),
             question,
             title: fill("Question {0} of {1}", &[&(at + 1), &lesson.quiz.len()]).into(),
             order: timed::option_order(question, lesson, "quiz", at),
@@ -60,7 +61,7 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
         if is_demonstration && lesson.debrief.is_empty() { &titles } else { &lesson.debrief[..] };
     html! {
         <>
-            <h2 tabindex="-1" data-testid="lesson-title">{ title }</h2>
+            <h2 tabindex="-1" hidden={has_questions && props.slide.is_some()} data-testid="lesson-title">{ title }</h2>
             { for lesson.quiz.iter().enumerate().map(question) }
             <section
                 class="finish"
@@ -68,18 +69,20 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
                 hidden={!is_summary}
                 data-testid="lesson-finish"
             >
-                <span class="finish-mark" aria-hidden="true">{ "\u{2713}" }</span>
-                <h3>{ say("Lesson complete") }</h3>
-                <p lang={lang}>{ &lesson.title }</p>
-                <div class="finish-scores">
-                    <p role="status" hidden={lesson.quiz.is_empty()} data-testid="quiz-result">
-                        { fill("{0} of {1} right", &[&right, &lesson.quiz.len()]) }
-                    </p>
-                    <p hidden={is_demonstration}>
-                        { fill("{0} of {1} steps solved yourself", &[&unaided, &lesson.steps.len()]) }
-                    </p>
-                </div>
-                { for props.finished_chapter.as_ref().map(render_chapter) }
+                if !props.is_presenting {
+                    <span class="finish-mark" aria-hidden="true">{ "\u{2713}" }</span>
+                    <h3>{ say("Lesson complete") }</h3>
+                    <p lang={lang}>{ &lesson.title }</p>
+                    <div class="finish-scores">
+                        <p role="status" hidden={lesson.quiz.is_empty()} data-testid="quiz-result">
+                            { fill("{0} of {1} right", &[&right, &lesson.quiz.len()]) }
+                        </p>
+                        <p hidden={is_demonstration}>
+                            { fill("{0} of {1} steps solved yourself", &[&unaided, &lesson.steps.len()]) }
+                        </p>
+                    </div>
+                    { for props.finished_chapter.as_ref().map(render_chapter) }
+                }
                 <div class="debrief" data-testid="lesson-debrief">
                     { render_blocks(&props.page, lang, debrief) }
                 </div>

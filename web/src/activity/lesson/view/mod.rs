@@ -55,6 +55,8 @@ pub(crate) struct Props {
     /// A command cannot finish because time is paused.
     pub(crate) is_blocked: bool,
     pub(crate) is_presenting: bool,
+    /// The names of the slide's parts, if the pane is on one.
+    pub(crate) slide: Option<String>,
     pub(crate) has_left_script: bool,
     pub(crate) is_small: bool,
     pub(crate) pane: Pane,
@@ -116,7 +118,13 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
         props.is_presenting.then_some("presented"),
     );
     html! {
-        <section {class} aria-label={say("Lesson")} hidden={is_hidden} data-testid="lesson">
+        <section
+            {class}
+            aria-label={say("Lesson")}
+            hidden={is_hidden}
+            data-slide={props.slide.clone()}
+            data-testid="lesson"
+        >
             { body }
         </section>
     }

@@ -16,6 +16,7 @@ use crate::activity::lesson::{Phase, Run, timed};
 use crate::browser::language::{fill, say};
 use crate::session::handle::Request;
 use crate::widgets::goals;
+use crate::widgets::render_if;
 use crate::widgets::text::render_command_line;
 use frame::{Action, GoalView, Lesson, LessonStep, Question};
 use yew::prelude::*;
@@ -59,22 +60,25 @@ pub(super) fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run
     let has_notes = props.learning.allows_help()
         && !(props.is_presenting || props.is_compact())
         && (run.is_unfolded || (props.learning.is_demonstration() && *phase == StepPhase::Read));
+    let is_slide = props.slide.is_some();
+    // A slide has the question, or else the title.
+    let has_title = !is_slide || !view.shows_prediction();
     let notes = if has_notes { &step.notes[..] } else { &[] };
     html! {
         <>
-            <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &step.title }</h2>
+            <h2 tabindex="-1" {lang} hidden={!has_title} data-testid="lesson-title">{ &step.title }</h2>
             { crate::browser::language::render_fallback_note(lang) }
-            { view.render_text() }
+            { render_if(!is_slide, || view.render_text()) }
             { view.render_prediction() }
-            <div class={if is_over { "unseen" } else { "step-goals" }}>
+            <div class={if is_over { "unseen" } else { "step-goals" }} hidden={props.is_presenting && !is_over}>
                 { render_goals(props, lang, step, run, hides_goals) }
             </div>
             { render_pending_experiment(props, lang, step, run) }
             { view.render_remark() }
             { render_steps(props) }
-            { render_hints(props, lang, step, run) }
-            { view.render_explanation() }
-            { view.render_folded() }
+            { render_if(!props.is_presenting, || render_hints(props, lang, step, run)) }
+            { render_if(!is_slide, || view.render_explanation()) }
+            { render_if(!is_slide, || view.render_folded()) }
             <details class="notes" hidden={notes.is_empty()} open={run.is_unfolded}>
                 <summary data-testid="speaker-notes">{ say("Speaker notes") }</summary>
                 { render_blocks(page, lang, notes) }
@@ -86,6 +90,12 @@ pub(super) fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run
 impl StepView<'_> {
     fn shows_introduction(&self) -> bool {
         self.is_whole || (self.phase == StepPhase::Read && self.run.hints == 0)
+    }
+
+    fn shows_prediction(&self) -> bool {
+        let Run { phase, is_skipped, .. } = self.run;
+        let is_asked = (*phase == Phase::Open && !is_skipped) || *phase == Phase::Passed;
+        self.step.prediction.is_some() && is_asked
     }
 
     fn render_text(&self) -> Html {
@@ -105,12 +115,13 @@ impl StepView<'_> {
     fn render_prediction(&self) -> Html {
         let StepView { props, step, run, .. } = *self;
         let is_revealed = props.learning.is_marked(run, props.is_presenting);
-        let is_asked = (run.phase == Phase::Open && !run.is_skipped) || run.phase == Phase::Passed;
+
         let shows_question = self.is_whole || self.phase == StepPhase::Read;
         let question = step.prediction.as_ref().map(|question| {
             let page = props.page.clone();
             let view = QuestionView {
                 has_links: self.props.is_small,
+                is_on_slide: props.slide.is_some(),
                 question,
                 title: say("Predict"),
                 order: timed::option_order(question, self.lesson, &step.id, 0),
@@ -129,7 +140,7 @@ impl StepView<'_> {
         html! {
             <div
                 class={classes!("predict", "bet", is_empty.then_some("unseen"))}
-                hidden={question.is_none() || !is_asked}
+                hidden={!self.shows_prediction()}
                 data-testid="prediction"
                 data-revealed={is_revealed.to_string()}
             >
@@ -191,12 +202,12 @@ impl StepView<'_> {
                     class={classes!("evidence", is_table.then_some("table"))}
                     translate="no"
                     tabindex="0"
-                    hidden={evidence.is_empty()}
+                    hidden={evidence.is_empty() || self.props.slide.is_some()}
                     data-figure=""
                 >
                     { for lines }
                 </pre>
-                <p class="hint" hidden={evidence.is_empty() || evidence.contains('\n')}>
+                <p class="hint" hidden={evidence.is_empty() || evidence.contains('\n') || self.props.is_presenting}>
                     { say("It printed nothing.") }
                 </p>
             </div>
@@ -210,6 +221,7 @@ impl StepView<'_> {
         let is_free = run.phase == Phase::Open && !run.is_skipped && conditions.is_empty();
         let has_reason = props.learning.shows_reasons(step, run)
             && run.goals.iter().any(|it| !it.met && !it.reason.is_empty());
+        let is_alone = !props.is_presenting;
         let is_holding = is_free && run.is_holding && !has_reason;
         let is_blocked = is_free && props.is_blocked && !run.is_holding;
         let is_stuck = is_free
@@ -220,17 +232,17 @@ impl StepView<'_> {
         html! {
             <>
                 { render_condition(&props.page, &self.lang, &conditions) }
-                <p class="hint" role="status" hidden={!run.is_skipped}>
+                <p class="hint" role="status" hidden={!(is_alone && run.is_skipped)}>
                     { say("Running the solution\u{2026}") }
                 </p>
-                <p class="hint" role="status" hidden={!is_holding} data-testid="lesson-hold">
+                <p class="hint" role="status" hidden={!(is_alone && is_holding)} data-testid="lesson-hold">
                     { say("Take your time: the cluster is paused until you send a request.") }
                 </p>
                 <p class="callout warn" role="status" hidden={!is_blocked}>
                     <span>{ say("Time is paused, so your command cannot finish.") }</span>
                     <button onclick={play}>{ say("Resume") }</button>
                 </p>
-                <p class="hint" hidden={!is_stuck}>
+                <p class="hint" hidden={!(is_alone && is_stuck)}>
                     { say("Stuck, or already past this step? Reset step restores the cluster to the \
                         start of the step, and Skip moves on.") }
                 </p>
@@ -276,7 +288,9 @@ impl StepView<'_> {
         let (first, rest) = split_to_fit(&step.after, words_max);
         html! {
             <div class="after" data-testid="lesson-after">
-                <h3 class={step.prediction.is_some().then_some("unseen")}>{ say("\u{2713} Step complete") }</h3>
+                if !props.is_presenting {
+                    <h3 class={step.prediction.is_some().then_some("unseen")}>{ say("\u{2713} Step complete") }</h3>
+                }
                 { render_linked_blocks(&props.page, &self.lang, &first, props.is_small) }
                 if !rest.is_empty() {
                     <details class="read-more">
@@ -287,7 +301,7 @@ impl StepView<'_> {
                 if props.learning.reading.is_none() {
                     { render_watch_again(props, run) }
                 }
-                <details class="model-solution" hidden={!differs}>
+                <details class="model-solution" hidden={!differs || props.is_presenting}>
                     <summary>{ say("Model solution") }</summary>
                     <pre translate="no">
                         { for lines.map(|line| html! { <div>{ render_command_line(&line) }</div> }) }

@@ -5,6 +5,7 @@ use super::link_to;
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::link_field::LinkField;
 use draw::whiteboard::{answer, ask, describe_possibility, first_unsafe_entry};
 use frame::board::whiteboard::{Answers, Goal, Kind, Plan, Possibility, Question, Violation};
@@ -28,7 +29,7 @@ pub(super) struct Props {
     pub(super) selected: Option<Place>,
     pub(super) side: Side,
     /// The position of the one answer that is shown while presenting.
-    pub(super) presented: usize,
+    pub(super) presented: Option<usize>,
     pub(super) set_side: Callback<Side>,
 }
 
@@ -79,9 +80,10 @@ pub(super) fn SidePane(props: &Props) -> Html {
                     }
                     _ => render_violation(&answers.violations[at - 1]),
                 };
-                html! { <div class={(at != props.presented).then_some("other-answer")}>{ content }</div> }
+                html! { <div>{ content }</div> }
             };
-            (0..count_answers(answers, props.selected)).map(render).collect()
+            let all = 0..count_answers(answers, props.selected);
+            all.filter(|at| props.presented.is_none_or(|it| it == *at)).map(render).collect()
         }
     };
     html! {
@@ -108,7 +110,9 @@ fn render_violation(violation: &Violation) -> Html {
         <div data-invariant={violation.invariant.name()}>
             <h3 class="bad">{ fill("Violated: {0}.", &[&say(violation.invariant.title())]) }</h3>
             <p>{ current_language().translate(&violation.reason) }</p>
-            <p class="hint" translate="no">{ violation.invariant.name() }</p>
+            { render_extra(Extra::SmallPrint, html! {
+                <p class="hint" translate="no">{ violation.invariant.name() }</p>
+            }) }
         </div>
     }
 }
@@ -198,24 +202,28 @@ fn render_questions(props: &Props, answers: &Answers, chosen: &UseStateHandle<us
             <div role="radiogroup" aria-label={say("Question")}>
                 { for kinds.iter().enumerate().map(option) }
             </div>
-            <p class="hint">
-                {
-                    say(if answers.violations.is_empty() {
-                        "Click a member or a cell to ask about that one."
-                    } else {
-                        "The other questions need logs without a violation."
-                    })
-                }
-            </p>
-            <div>
-                <LinkField
-                    key={link.clone()}
-                    label={say("Link to the question")}
-                    link={link.clone()}
-                    testid="question-link"
-                    is_primary=false
-                />
-            </div>
+            { render_extra(Extra::SmallPrint, html! {
+                <p class="hint">
+                    {
+                        say(if answers.violations.is_empty() {
+                            "Click a member or a cell to ask about that one."
+                        } else {
+                            "The other questions need logs without a violation."
+                        })
+                    }
+                </p>
+            }) }
+            { render_extra(Extra::SelfStudy, html! {
+                <div>
+                    <LinkField
+                        key={link.clone()}
+                        label={say("Link to the question")}
+                        link={link.clone()}
+                        testid="question-link"
+                        is_primary=false
+                    />
+                </div>
+            }) }
             <div class="verbs">
                 <button data-testid="question-assign" onclick={assign}>{ say("Assign") }</button>
                 <button

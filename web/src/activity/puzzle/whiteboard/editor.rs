@@ -6,6 +6,7 @@ use super::{link_to, render_head};
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::storage::Stores;
+use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::link_field::LinkField;
 use crate::widgets::menu::render_menu;
 use crate::widgets::player::{Button, Command, Player, Position};
@@ -155,6 +156,8 @@ pub(super) fn Whiteboard(Props { page }: &Props) -> Html {
         false => Stores::of_browser().remove_own(HIDDEN_KEY),
     });
     let is_asking = use_state_eq(|| false);
+    // A presentation has the logs, their tools and one answer.
+    let is_alone = use_extras().has(Extra::SelfStudy);
     let side = match (*is_asking, *is_hidden) {
         (true, _) => Side::Questions,
         (_, true) => Side::Hidden,
@@ -226,7 +229,9 @@ pub(super) fn Whiteboard(Props { page }: &Props) -> Html {
                 { render_head(page, say("Whiteboard"), examples) }
                 <div class="whiteboard-body">
                     <div class="whiteboard-title">
-                        <p class="headline-text">{ say("Draw any logs, then ask") }</p>
+                        if is_alone {
+                            <p class="headline-text">{ say("Draw any logs, then ask") }</p>
+                        }
                         <span
                             class={classes!("chip", class)}
                             hidden={!shows_answers}
@@ -236,82 +241,83 @@ pub(super) fn Whiteboard(Props { page }: &Props) -> Html {
                             { verdict }
                         </span>
                     </div>
-                    <p class="muted">
-                        {
-                            say("Each cell is an entry, and its number is the term. Click a cell \
-                                or a member to change it, or type or paste the logs below.")
-                        }
-                    </p>
+                    if is_alone {
+                        <p class="muted">
+                            {
+                                say("Each cell is an entry, and its number is the term. Click a cell \
+                                    or a member to change it, or type or paste the logs below.")
+                            }
+                        </p>
+                    }
                     { grid.render() }
                     { render_tools(&drawing, &edit) }
-                    <textarea
-                        rows={drawing.text.lines().count().clamp(2, 5).to_string()}
-                        spellcheck="false"
-                        autocapitalize="off"
-                        translate="no"
-                        aria-label={say("The logs as text")}
-                        aria-invalid={error.is_some().to_string()}
-                        data-testid="whiteboard-text"
-                        value={drawing.text.clone()}
-                        {oninput}
-                    />
-                    <p
-                        class="whiteboard-reading"
-                        hidden={error.is_some() || reading == drawing.text.trim()}
-                        data-testid="whiteboard-reading"
-                    >
-                        { fill("Read as: {0}", &[&reading]) }
-                    </p>
-                    <p
-                        class={if error.is_some() { "bad" } else { "hint" }}
-                        role="status"
-                        data-testid="whiteboard-error"
-                    >
-                        {
-                            error.clone().unwrap_or_else(|| {
-                                fill(
-                                    "A quorum is {0} of {1} members. Slashes separate the logs. A \
-                                     log may add leader, term=N and commit=N, and _ is a hole.",
-                                    &[&drawing.logs.quorum(), &drawing.logs.0.len()],
-                                )
-                            })
-                        }
-                    </p>
+                    if is_alone {
+                        <textarea
+                            rows={drawing.text.lines().count().clamp(2, 5).to_string()}
+                            spellcheck="false"
+                            autocapitalize="off"
+                            translate="no"
+                            aria-label={say("The logs as text")}
+                            aria-invalid={error.is_some().to_string()}
+                            data-testid="whiteboard-text"
+                            value={drawing.text.clone()}
+                            {oninput}
+                        />
+                        <p
+                            class="whiteboard-reading"
+                            hidden={error.is_some() || reading == drawing.text.trim()}
+                            data-testid="whiteboard-reading"
+                        >
+                            { fill("Read as: {0}", &[&reading]) }
+                        </p>
+                        <p
+                            class={if error.is_some() { "bad" } else { "hint" }}
+                            role="status"
+                            data-testid="whiteboard-error"
+                        >
+                            {
+                                error.clone().unwrap_or_else(|| {
+                                    fill(
+                                        "A quorum is {0} of {1} members. Slashes separate the logs. A \
+                                         log may add leader, term=N and commit=N, and _ is a hole.",
+                                        &[&drawing.logs.quorum(), &drawing.logs.0.len()],
+                                    )
+                                })
+                            }
+                        </p>
+                    }
                 </div>
                 <div class="whiteboard-foot">
-                    { render_reveal(Position { step: Some(step), count: 1 + answer_count }, &show_step) }
-                    <button
-                        class="primary"
-                        disabled={!is_possible || error.is_some()}
-                        title={say("Real members start with exactly these logs")}
-                        data-testid="whiteboard-play"
-                        onclick={page.callback(PageRequest::OpenPuzzle(id))}
-                    >
-                        { say("Play from here") }
-                    </button>
-                    <button
-                        class="make-question"
-                        disabled={error.is_some()}
-                        data-testid="whiteboard-make"
-                        onclick={set_side.reform(|_| Side::Questions)}
-                    >
-                        { say("Make it a question") }
-                    </button>
-                    <>
-                        {
-                            for error
-                                .is_none()
-                                .then(|| html! {
-                                    <LinkField
-                                        key={link.clone()}
-                                        label={say("Link to these logs")}
-                                        link={link.clone()}
-                                        testid="whiteboard-link"
-                                        is_primary=false
-                                    />
-                                })
+                    if !is_alone {
+                        { render_reveal(Position { step: Some(step), count: 1 + answer_count }, &show_step) }
+                    }
+                    if is_alone {
+                        <button
+                            class="primary"
+                            disabled={!is_possible || error.is_some()}
+                            title={say("Real members start with exactly these logs")}
+                            data-testid="whiteboard-play"
+                            onclick={page.callback(PageRequest::OpenPuzzle(id))}
+                        >
+                            { say("Play from here") }
+                        </button>
+                        <button
+                            disabled={error.is_some()}
+                            data-testid="whiteboard-make"
+                            onclick={set_side.reform(|_| Side::Questions)}
+                        >
+                            { say("Make it a question") }
+                        </button>
+                        if error.is_none() {
+                            <LinkField
+                                key={link.clone()}
+                                label={say("Link to these logs")}
+                                link={link.clone()}
+                                testid="whiteboard-link"
+                                is_primary=false
+                            />
                         }
-                    </>
+                    }
                 </div>
             </section>
             <SidePane
@@ -320,7 +326,7 @@ pub(super) fn Whiteboard(Props { page }: &Props) -> Html {
                 {possibility}
                 selected={drawing.selected}
                 {side}
-                {presented}
+                presented={(!is_alone).then_some(presented)}
                 {set_side}
             />
         </>

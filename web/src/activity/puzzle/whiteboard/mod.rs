@@ -15,6 +15,7 @@ pub(crate) mod show;
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::browser::language::{current_language, fill, say};
 use crate::session::params::WHITEBOARD;
+use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::on_demand::{split_point, use_on_demand};
 use crate::widgets::save_picture::render_picture_menu;
 use frame::board::whiteboard::{Kind, Question};
@@ -78,14 +79,15 @@ fn render_sheet(page: ActivityHandle, id: &str, allows_help: bool) -> Html {
 
 /// The title bar of the whiteboard's pages, with a page's own `tools`.
 fn render_head(page: &ActivityHandle, title: AttrValue, tools: Html) -> Html {
-    html! {
+    let head = html! {
         <div class="board-head">
             <h2>{ title }</h2>
             <>{ tools }</>
             { render_picture_menu("whiteboard") }
             { page.render_button(say("Present"), "borderless", "whiteboard-present", PageRequest::Present) }
         </div>
-    }
+    };
+    render_extra(Extra::SelfStudy, head)
 }
 
 /// The link to one of the whiteboard's pages, without the teacher's own settings.

@@ -5,6 +5,7 @@ use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::puzzle::update::{NO, PuzzleEvent};
 use crate::browser::language::{current_language, say};
 use crate::views::board::BoardEvent;
+use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::player;
 use crate::widgets::player::{Button, Player, Position};
 use frame::board::whiteboard::{Answers, Goal, Logs};
@@ -27,7 +28,7 @@ pub(crate) fn render_back_button(page: &ActivityHandle, logs: &Logs) -> Html {
 pub(crate) fn render_plan(page: &ActivityHandle, puzzle: &Puzzle, board: &Board) -> Html {
     html! {
         <>
-            <h2>{ &puzzle.text.title }</h2>
+            { render_extra(Extra::SmallPrint, html! { <h2>{ &puzzle.text.title }</h2> }) }
             { render_moves(puzzle, board) }
             { render_player(page, puzzle, board) }
         </>
@@ -55,12 +56,16 @@ pub(super) fn render_moves(puzzle: &Puzzle, board: &Board) -> Html {
         <>
             <p hidden={plan.is_empty()}>{ &puzzle.text.explanation }</p>
             <ol class="board-plan" hidden={plan.is_empty()}>{ for (1..).zip(plan).map(step) }</ol>
-            <p class="hint" hidden={plan.iter().all(|it| it.verb() != "restart")}>
-                { say("A leader neither campaigns nor votes, so it is restarted first.") }
-            </p>
-            <p class="hint" hidden={is_followed}>
-                { say("You have made other moves. Undo them to return to these.") }
-            </p>
+            { render_extra(Extra::SmallPrint, html! {
+                <p class="hint" hidden={plan.iter().all(|it| it.verb() != "restart")}>
+                    { say("A leader neither campaigns nor votes, so it is restarted first.") }
+                </p>
+            }) }
+            { render_extra(Extra::SmallPrint, html! {
+                <p class="hint" hidden={is_followed}>
+                    { say("You have made other moves. Undo them to return to these.") }
+                </p>
+            }) }
         </>
     }
 }

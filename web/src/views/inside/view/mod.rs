@@ -13,6 +13,7 @@ use crate::session::state::{SessionState, Subjects};
 use crate::views::ViewContext;
 use crate::widgets::ByIdentity;
 use crate::widgets::extras::render_tools;
+use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::player::{Button, Command, Player, Position};
 use crate::widgets::render_if;
 use crate::widgets::text::render_code_spans;
@@ -177,6 +178,7 @@ fn InsideView(props: &Props) -> Html {
     let pointed = use_state_eq(|| None::<Pointed>);
     let choice = use_state_eq(|| None::<(Micros, Micros)>);
     let root = use_node_ref();
+    let extras = use_extras();
     use_effect_with((mode.clone(), visit.is_some()), {
         let root = root.clone();
         move |_| _ = reveal_active_part(&root)
@@ -268,6 +270,8 @@ fn InsideView(props: &Props) -> Html {
         choice: choice.setter(),
     };
     let picture = Picture::new(shown, &focus, &language);
+    let has_head = extras.has(Extra::Sentence);
+    let has_detail = subject.is_some() || extras.has(Extra::SmallPrint);
     let parts = Parts {
         session,
         member,
@@ -278,19 +282,20 @@ fn InsideView(props: &Props) -> Html {
         is_present: subject.is_none(),
         pointed: *pointed,
         point: pointed.setter(),
+        has_small_print: extras.has(Extra::SmallPrint),
     };
     html! {
         <div
             ref={root}
-            class="inside"
+            class={classes!("inside", extras.slide_class(), (!has_head).then_some("headless"))}
             data-testid="inside"
             data-member={shown.disk.member.clone()}
             data-following={subject.is_some().to_string()}
         >
-            <div class="inside-head">
+            <div class="inside-head" hidden={!has_head}>
                 <div id="inside-caption" aria-live={if step.is_some() { "polite" } else { "off" }}>
                     <h2 data-testid="inside-title">{ render_code_spans(&caption.title) }</h2>
-                    <p data-testid="inside-detail">{ render_code_spans(&caption.detail) }</p>
+                    <p hidden={!has_detail} data-testid="inside-detail">{ render_code_spans(&caption.detail) }</p>
                 </div>
             </div>
             { parts.render() }

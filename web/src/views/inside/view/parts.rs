@@ -2,6 +2,7 @@
 
 use crate::browser::language::{current_language, say};
 use crate::session::handle::{Request, SessionHandle};
+use crate::widgets::extras::{Extra, render_extra};
 use draw::inside::{Bar, KeyRow, Maintenance, Panel, Part, Picture, Report, Row, Tone, Topic};
 use draw::{Caption, Language};
 use yew::prelude::*;
@@ -36,6 +37,7 @@ pub(super) struct Parts<'a> {
     pub(super) is_present: bool,
     pub(super) pointed: Option<Pointed>,
     pub(super) point: UseStateSetter<Option<Pointed>>,
+    pub(super) has_small_print: bool,
 }
 
 fn row_classes(row: &Row) -> Classes {
@@ -69,20 +71,23 @@ fn render_panel(panel: &Panel, unit: &'static str) -> Html {
     html! {
         <>
             { render_rows(&panel.rows, unit) }
-            <p class="inside-note" title={panel.note.clone()}>{ &panel.note }</p>
+            { render_extra(Extra::SmallPrint, html! {
+                <p class="inside-note" title={panel.note.clone()}>{ &panel.note }</p>
+            }) }
         </>
     }
 }
 
-fn render_key(key: &KeyRow) -> Html {
+fn render_key(key: &KeyRow, revisions_max: usize) -> Html {
+    let earlier = key.revisions.len().saturating_sub(revisions_max);
     let revision = |row: &Row| {
         html! { <b class={row_classes(row)}>{ render_tombstone(row) }{ REVISION }{ row.number }</b> }
     };
     html! {
         <li class={[None, None, None, Some("fourth")].get(key.age).copied().unwrap_or(Some("older"))}>
             <span title={key.key.clone()}><bdi>{ &key.key }</bdi></span>
-            <i hidden={!key.has_earlier}>{ "\u{2026}" }</i>
-            { for key.revisions.iter().map(revision) }
+            <i hidden={!key.has_earlier && earlier == 0}>{ "\u{2026}" }</i>
+            { for key.revisions[earlier..].iter().map(revision) }
         </li>
     }
 }
@@ -162,7 +167,9 @@ impl Parts<'_> {
                 <i class="inside-arrow" hidden={!has_arrow} aria-hidden="true" />
                 <h4>
                     { self.render_topic(Topic::Part(part), "inside-topic", title) }
-                    <small>{ subtitle }</small>
+                    if self.has_small_print {
+                        <small>{ subtitle }</small>
+                    }
                 </h4>
                 { content }
             </div>
@@ -193,7 +200,7 @@ impl Parts<'_> {
 
     /// While an action is pointed at, the bar shows its result, at the present scale.
     fn render_space(&self) -> Option<Html> {
-        let now = self.picture.bar.as_ref()?;
+        let now = self.picture.bar.as_ref().filter(|_| self.has_small_print)?;
         let space = &self.report.memory.as_ref()?.space;
         let preview = match self.pointed {
             Some(Pointed::Action(action)) => {
@@ -267,12 +274,17 @@ impl Parts<'_> {
 
     pub(super) fn render(&self) -> Html {
         let picture = &self.picture;
+        // On a slide, a key beside the watchers has room for two revisions.
+        let is_narrow = !self.has_small_print && !self.empty.contains(&Part::Watchers);
+        let revisions_max = if is_narrow { 2 } else { usize::MAX };
         let keys = html! {
             <>
                 <ul class="inside-keys" translate="no">
-                    { for picture.keys.iter().map(render_key) }
+                    { for picture.keys.iter().map(|key| render_key(key, revisions_max)) }
                 </ul>
-                <p class="inside-note">{ &picture.keys_note }</p>
+                if self.has_small_print {
+                    <p class="inside-note">{ &picture.keys_note }</p>
+                }
             </>
         };
         let snapshots = html! {

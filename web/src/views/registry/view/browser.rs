@@ -7,6 +7,7 @@ use super::squares::SquaresView;
 use super::treemap::Treemap;
 use crate::browser::language::{fill, say};
 use crate::widgets::ByIdentity;
+use crate::widgets::extras::Selection;
 use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::icons::{Icon, render_icon};
 use draw::registry::closeup::Closeup;
@@ -80,7 +81,7 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
     let on_point = use_callback(pointed.setter(), |square, pointed| pointed.set(square));
     let has_key = props.inspector.is_some();
     let panel = use_focus_keeper(has_key);
-    let has_tools = use_extras().has(Extra::Tools);
+    let extras = use_extras();
 
     let shows_keys = cluster.is_none_or(|it| it.shows_keys);
     let followed = cluster.and_then(|it| it.followed.as_ref()).filter(|_| shows_keys);
@@ -97,6 +98,8 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
     let has_directory = explorer.selected.is_some() && !has_squares;
     let steps = cluster.and_then(|it| it.steps.clone()).filter(|_| !has_directory);
     let has_steps = steps.is_some();
+    // The list of steps repeats the sentences of the slides.
+    let has_aside = has_key || (shows_keys && (!has_steps || extras.has(Extra::SmallPrint)));
     let content = props.inspector.clone().or(steps).unwrap_or_else(|| {
         html! { <Directory explorer={handle.clone()} has_squares={has_squares && cluster.is_some()} /> }
     });
@@ -107,7 +110,8 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
         "registry",
         has_key.then_some("has-key"),
         has_steps.then_some("has-steps"),
-        followed.is_some().then_some("is-following")
+        followed.is_some().then_some("is-following"),
+        extras.slide_class(),
     );
     html! {
         <div
@@ -118,9 +122,9 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
             data-testid={cluster.map(|_| "registry")}
         >
             <div class="registry-head" hidden={!shows_keys}>
-                { render_headline(props, &explorer, picture, pointed.as_ref()) }
+                { render_headline(props, &explorer, picture, pointed.as_ref(), &extras) }
                 <div class="registry-tools">
-                    { render_tools(props, &explorer, followed.is_some(), has_tools) }
+                    { render_tools(props, &explorer, followed.is_some(), &extras) }
                     { cluster.map(|it| it.player.clone()) }
                 </div>
             </div>
@@ -144,7 +148,7 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
                 <aside
                     class="registry-aside"
                     aria-label={say("Value inspector")}
-                    hidden={!has_key && !shows_keys}
+                    hidden={!has_aside}
                 >
                     <button
                         class="borderless square registry-close"
@@ -170,6 +174,7 @@ fn render_headline(
     explorer: &Explorer,
     picture: KeyPicture,
     pointed: Option<&(Node, usize)>,
+    extras: &Selection,
 ) -> Html {
     let followed = props.cluster.as_ref().and_then(|it| it.followed.as_ref());
     let has_squares = picture == KeyPicture::Squares;
@@ -204,7 +209,7 @@ fn render_headline(
     html! {
         <div class="registry-title">
             <h2
-                hidden={!has_squares && news.is_none()}
+                hidden={(!has_squares && news.is_none()) || !extras.has(Extra::Sentence)}
                 aria-live={news.is_some().then_some("polite")}
                 data-testid="squares-title"
             >
@@ -214,7 +219,9 @@ fn render_headline(
                 <code translate="no" hidden={node.is_none()} data-testid="registry-key">
                     { for segments.map(render_segment) }
                 </code>
-                <span class="muted">{ note }</span>
+                if extras.has(Extra::SmallPrint) {
+                    <span class="muted">{ note }</span>
+                }
             </p>
         </div>
     }
@@ -232,11 +239,17 @@ fn render_segment(Segment { part, text, alias }: Segment) -> Html {
     html! { <span data-part={part.map(|it| it.label())} data-label={label}>{ text }</span> }
 }
 
-fn render_tools(props: &Props, explorer: &Explorer, is_following: bool, has_tools: bool) -> Html {
+fn render_tools(
+    props: &Props,
+    explorer: &Explorer,
+    is_following: bool,
+    extras: &Selection,
+) -> Html {
     let has_filter = match props.picture {
+        _ if !extras.has(Extra::SelfStudy) => false,
         KeyPicture::Paths => true,
         KeyPicture::Squares => false,
-        KeyPicture::Sizes => has_tools || !explorer.filter.is_empty(),
+        KeyPicture::Sizes => extras.has(Extra::Tools) || !explorer.filter.is_empty(),
     };
     let oninput = props.explorer.on_action.reform(|event: InputEvent| {
         Action::Filter(event.target_unchecked_into::<HtmlInputElement>().value())

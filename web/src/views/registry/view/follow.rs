@@ -21,11 +21,13 @@ fn count_writes(count: usize) -> String {
     fill(plural(count as u64, "{0} write", "{0} writes"), &[&count])
 }
 
-/// `None` until something has been written that can be followed.
+/// `None` until something has been written that can be followed. Unless the user `is_alone`, only
+/// the current step is listed.
 pub(super) fn render_steps(
     registry: &Registry,
     panel: &RegistryController,
     player: &Player,
+    is_alone: bool,
 ) -> Option<Html> {
     let follow = &registry.follow;
     let chain = follow.chain()?;
@@ -45,6 +47,8 @@ pub(super) fn render_steps(
     });
     let count =
         |step: &Step| chain.is_command.then(|| count_writes(step.picture.writes.len()).into());
+    let listing =
+        if is_alone || follow.step().is_none() { Listing::WithDetail } else { Listing::Current };
     let title = if chain.is_command {
         fill("One command, {0}", &[&count_writes(chain.write_count())])
     } else {
@@ -59,9 +63,9 @@ pub(super) fn render_steps(
                 </select>
             }) }
             <StepList position={follow.position()}>
-                { player.render_steps(&chain.steps, Listing::WithDetail, count) }
+                { player.render_steps(&chain.steps, listing, count) }
             </StepList>
-            if chain.is_command && follow.step().is_none() {
+            if chain.is_command && follow.step().is_none() && is_alone {
                 { render_extra(Extra::Details, html! {
                     <p class="hint">{ say("The counts include Events and updates of the status.") }</p>
                 }) }
@@ -112,9 +116,11 @@ fn render_write(step: &Step, registry: &Registry, panel: &RegistryController) ->
                 <b>{ title }</b>
                 <span class="muted">{ writer_label(write, &current_language()) }</span>
             </p>
-            <select translate="no" aria-label={say("Writes")} data-testid="follow-write" {onchange}>
-                { for step.picture.writes.iter().map(option) }
-            </select>
+            { render_extra(Extra::SelfStudy, html! {
+                <select translate="no" aria-label={say("Writes")} data-testid="follow-write" {onchange}>
+                    { for step.picture.writes.iter().map(option) }
+                </select>
+            }) }
             <div tabindex="0" role="group" aria-label={say("YAML")}>
                 <p class="hint" hidden={!is_unknown}>
                     { say("The earlier version has left the write log, so this is the whole object.") }

@@ -23,6 +23,7 @@ use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, poll};
 use crate::views::View;
 use crate::widgets::ByIdentity;
+use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::player::{Autoplay, Position, STEP_MS, use_player};
 pub(crate) use browser::KeyBrowser;
 use browser::{ClusterParts, FollowedStep};
@@ -192,6 +193,7 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
     let count = registry.follow.chain().map_or(0, |it| it.steps.len());
     let position = Position { step: registry.follow.position(), count };
     let show_step = panel.update_callback(Registry::show_step);
+    let is_alone = use_extras().has(Extra::SelfStudy);
     let player = use_player("follow", position, Autoplay { step_ms: STEP_MS, count }, show_step);
     let view = props.view;
     let status = if view.shows_kubernetes_data() && !props.is_etcd_running {
@@ -222,7 +224,7 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
         other_views,
         shows_keys: view == View::Registry,
         owners: Rc::clone(&registry.owners),
-        steps: follow::render_steps(&registry, &panel, &player),
+        steps: follow::render_steps(&registry, &panel, &player, is_alone),
         player: follow::render_controls(&player),
         followed,
         on_run: Callback::from({

@@ -4,6 +4,7 @@ use super::ExplorerHandle;
 use crate::browser::language::{current_language, say};
 use crate::widgets::ByIdentity;
 use crate::widgets::extras::render_tools;
+use crate::widgets::extras::{Extra, render_extra, use_extras};
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_drawing_size;
 use draw::byte_text::display_key;
@@ -72,6 +73,7 @@ pub(super) fn SquaresView(props: &Props) -> Html {
         marks,
     };
     let version = (squares.borrow().version, *relights, width, height);
+    let extras = use_extras();
     let inputs = (version, emphasis, props.closeups.clone(), current_language());
     let drawing = use_memo(inputs, |(_, emphasis, closeups, language)| {
         let size = (f64::from(width) / scale, f64::from(height) / scale);
@@ -171,11 +173,13 @@ pub(super) fn SquaresView(props: &Props) -> Html {
                         {onclick}
                     >
                         <SquareLayer drawing={ByIdentity(Rc::clone(&drawing))} />
-                        <g>{ for rings }</g>
+                        if extras.has(Extra::SmallPrint) {
+                            <g>{ for rings }</g>
+                        }
                     </svg>
                 }
             </div>
-            { render_namespaces(&drawing, &namespace) }
+            { render_extra(Extra::SelfStudy, render_namespaces(&drawing, &namespace)) }
         </div>
     }
 }
@@ -222,16 +226,19 @@ pub(crate) struct LayerProps {
 /// It renders only for a new drawing, and not when the pointer moves.
 #[component]
 pub(crate) fn SquareLayer(LayerProps { drawing }: &LayerProps) -> Html {
+    let has_map = use_extras().has(Extra::SmallPrint);
     let group = |(at, squares): (usize, &[DrawnSquare])| {
         html! { <SquareGroup first={at * GROUP_SQUARES} squares={squares.to_vec()} side={drawing.side} /> }
     };
     html! {
         <>
             <g>{ render_shapes(&drawing.background) }</g>
-            <g class={drawing.zoom.is_some().then_some("small-map")}>
-                { for drawing.squares.chunks(GROUP_SQUARES).enumerate().map(group) }
-            </g>
-            <>{ for drawing.zoom.iter().map(render_zoom) }</>
+            if has_map || drawing.zoom.is_none() {
+                <g class={drawing.zoom.is_some().then_some("small-map")}>
+                    { for drawing.squares.chunks(GROUP_SQUARES).enumerate().map(group) }
+                </g>
+            }
+            <>{ for drawing.zoom.iter().map(|it| render_zoom(it, has_map)) }</>
         </>
     }
 }
@@ -266,7 +273,7 @@ fn SquareGroup(props: &GroupProps) -> Html {
     (props.first..).zip(&props.squares).map(square).collect()
 }
 
-fn render_zoom(zoom: &Zoom) -> Html {
+fn render_zoom(zoom: &Zoom, has_map: bool) -> Html {
     let object = |it: &ObjectBox| {
         let [x, y, from_x, from_y] = [it.x, it.y, it.origin.0, it.origin.1].map(format_coordinate);
         html! {
@@ -286,6 +293,9 @@ fn render_zoom(zoom: &Zoom) -> Html {
     html! {
         <g class="zoom" transform={format!("scale({})", zoom.scale)}>
             <g>{ render_shapes(&zoom.background) }</g>
+            if has_map {
+                <g>{ render_shapes(&zoom.map_caption) }</g>
+            }
             <g>{ for zoom.boxes.iter().map(object) }</g>
         </g>
     }

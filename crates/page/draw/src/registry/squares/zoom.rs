@@ -39,8 +39,9 @@ const MAP_PITCH: f64 = 5.0;
 pub struct Zoom {
     /// The magnification of all that follows.
     pub scale: f64,
-    /// The labels of the rows and of the map, and the links.
+    /// The labels of the rows, and the links.
     pub background: Vec<Item>,
+    pub map_caption: Vec<Item>,
     pub boxes: Vec<ObjectBox>,
 }
 
@@ -296,7 +297,7 @@ impl Drawing {
             }
         }
         let caption = std::slice::from_ref(&closeup.share);
-        zoom.background.extend(fitted_text("note east", 0.0, map_top - 5.0, width, caption));
+        zoom.map_caption.extend(fitted_text("note east", 0.0, map_top - 5.0, width, caption));
         zoom.draw_links(&layout);
         self.zoom = Some(zoom);
     }

@@ -159,7 +159,10 @@ impl Session {
                 drawing.zoom_in(all, at, size.1, &Language::ENGLISH);
                 let zoom = drawing.zoom.expect("it is zoomed in");
                 let [width, height] = [drawing.width, drawing.height].map(|it| it / zoom.scale);
-                assert_eq!(find_overlaps(&[zoom.background, zoom.map_caption], width, height), [""; 0]);
+                assert_eq!(
+                    find_overlaps(&[zoom.background, zoom.map_caption], width, height),
+                    [""; 0]
+                );
                 for (index, it) in zoom.boxes.iter().enumerate() {
                     assert_eq!(*places.entry(it.id.clone()).or_insert((it.x, it.y)), (it.x, it.y));
                     assert!(it.x > 0.0 && it.x + it.width < width, "{it:?}");

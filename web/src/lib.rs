@@ -15,6 +15,7 @@
 mod activity;
 mod app;
 mod browser;
+mod place;
 mod session;
 mod terminal;
 mod views;

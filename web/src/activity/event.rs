@@ -1,16 +1,16 @@
 //! The events that the activities' rules react to.
 
 use super::drill::update::DrillEvent;
+use super::learner::LearnerEvent;
 use super::learner::assignment::AssignmentEvent;
 use super::lesson::update::LessonEvent;
+use super::link::Link;
 use super::puzzle::update::PuzzleEvent;
 use super::story::update::StoryEvent;
+use frame::Action;
 use frame::session::{Event, SessionInput};
 use frame::{FromLab, StepEvaluation};
 use why::Question;
-
-/// The virtual time between goal checks while no command finishes.
-pub(crate) const EVALUATION_INTERVAL_US: u64 = 1_000_000;
 
 pub(crate) enum SessionEvent {
     Nothing,
@@ -58,19 +58,57 @@ impl SessionEvent {
     }
 }
 
+/// What the app tells any activity.
+#[derive(Clone, Debug)]
+pub(crate) enum Signal {
+    /// It owns a session without a cluster. It loads what it needs, and then starts one.
+    Start,
+    /// It has a new cluster, or the replay of a recording has begun. A prepared cluster comes with
+    /// the call of its set-up.
+    Started {
+        setup_call: Option<u64>,
+    },
+    /// Its session is shown again, after missing all messages.
+    Resumed,
+    /// A link that it continues has been opened.
+    Revisited(Link),
+    /// Its set-up has made no progress for too long.
+    Stalled(String),
+    LanguageChanged,
+    /// A line or a click's command has gone to the conductor.
+    Attempt(String),
+    /// The user has entered a line, or is about to click an action.
+    LineEntered(String),
+    ActionChosen(Action),
+    /// The user has entered the script's next command, which the activity now plays.
+    FollowScript,
+    EmptyLine,
+    /// The user has opened a view of the cluster.
+    ViewOpened,
+    /// A program is about to act, and does not expect to press Play.
+    Unattended,
+}
+
 pub(crate) enum ActivityEvent {
+    Signal(Signal),
     /// A message of the shown session, which the reducer has already handled.
     Session(SessionEvent),
     Lesson(LessonEvent),
     Drill(DrillEvent),
     Story(StoryEvent),
     Puzzle(PuzzleEvent),
+    Learner(LearnerEvent),
     Assignment(AssignmentEvent),
-    /// The text of a progress file.
-    Import(String),
     Why(Question),
     /// The learner has opened another kind of explanation.
     Help,
+}
+
+impl ActivityEvent {
+    /// Whether it is about the learner, and so outlasts the session in which it was sent.
+    pub(crate) fn is_for_page(&self) -> bool {
+        matches!(self, ActivityEvent::Learner(_) | ActivityEvent::Assignment(_))
+    }
 }
 
 macro_rules! activity_event_from {
@@ -84,6 +122,8 @@ macro_rules! activity_event_from {
 }
 
 activity_event_from!(
+    Signal(Signal),
+    Learner(LearnerEvent),
     Session(SessionEvent),
     Lesson(LessonEvent),
     Drill(DrillEvent),

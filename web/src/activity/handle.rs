@@ -1,21 +1,28 @@
 //! An activity's access to the page. Its components read their props and the session, and send
 //! messages. The page decides how to carry those out.
 
+use super::Activity;
 use super::drill::update::DrillEvent;
 use super::event::ActivityEvent;
+use super::learner::LearnerEvent;
+use super::learner::assignment::AssignmentEvent;
+use super::lesson::exam::update::ExamEvent;
 use super::lesson::update::LessonEvent;
+use super::link::Link;
 use super::puzzle::update::PuzzleEvent;
+use super::state::State;
 use super::story::update::StoryEvent;
 use super::workbench::Event;
+use super::workbench::library::Resource;
+use super::workbench::page::Dialog;
 use super::workbench::page::PageEvent;
 use super::workbench::terminal::TerminalEvent;
 use crate::session::handle::{Request, SessionHandle, SessionOwner};
 use crate::session::section::Section;
 use crate::views::board::BoardEvent;
-use crate::widgets::{ByIdentity, Handle};
-use draw::story::{Place, Subject};
-use frame::board::Puzzle;
-use frame::board::whiteboard::Logs;
+use crate::widgets::Handle;
+use frame::Scene;
+use std::cell::Ref;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -30,55 +37,30 @@ pub(crate) enum Message {
 /// What needs a download, another session or another part of the page.
 #[derive(Clone)]
 pub(crate) enum PageRequest {
+    Open(Link),
     OpenSection(Section),
-    /// Downloads the library's contents.
-    LoadLibrary,
+    /// Opens a section, with the reason why one of its activities could not be loaded.
+    Report(Section, String),
+    /// Replaces the playground, after asking.
+    StartScene(Rc<Scene>),
+    Load(Resource),
     Present,
-    OpenLesson(String),
-    /// Goes on after a lesson's end: to the assignment, the next lesson or the library.
-    OpenNextLesson,
-    /// Ends the lesson, and shows the library.
-    LeaveLesson,
-    /// Opens the incident with this id, with new details.
-    OpenIncident(String),
-    /// Opens an exam with this seed, or with new details.
-    OpenExam(String, Option<u64>),
-    Exam(ExamRequest),
-    OpenDrill(String),
-    OpenPracticePage,
-    LeaveDrill,
-    OpenPuzzle(String),
-    RestartPuzzle(ByIdentity<Puzzle>),
     Board(BoardEvent),
-    OpenWhiteboard(Logs),
     /// Puts the whiteboard's logs into the URL, in which form they are given.
     StoreLogs(String),
-    /// An exercise with this id that needs no session has been solved.
-    RecordSolved(&'static str),
-    OpenStory(Place),
-    /// Brings the story's session to its scene and phase.
-    ShowStory,
-    /// Queries what the story's picture shows.
-    QueryStory(Subject),
-    SkipStory,
-    TakeOverStory,
-}
-
-#[derive(Clone, Copy)]
-pub(crate) enum ExamRequest {
-    Start,
-    SwitchTask(usize),
-    Flag,
-    UndoReset,
-    /// The candidate hands in, with this many tasks flagged or not started.
-    HandIn(usize),
-    TimeUp,
-    Retake,
 }
 
 /// The page, as far as an activity's components see it.
 pub(crate) trait ActivityOwner: SessionOwner {
+    fn state(&self) -> Ref<'_, State>;
+
+    /// The activities that have a session, shown or suspended.
+    fn running_activities(&self) -> Vec<Activity>;
+
     fn handle_activity_message(self: Rc<Self>, message: Message);
+
+    /// Calls `then` once the download has ended, or at once if there is no need for one.
+    fn download(self: Rc<Self>, resource: Resource, then: Rc<dyn Fn()>);
 }
 
 pub(crate) type ActivityHandle = Handle<dyn ActivityOwner>;
@@ -90,6 +72,23 @@ impl ActivityHandle {
 
     pub(crate) fn send(&self, message: impl Into<Message>) {
         Rc::clone(self).handle_activity_message(message.into());
+    }
+
+    pub(crate) fn when_loaded(&self, resource: Resource, then: impl Fn(&ActivityHandle) + 'static) {
+        let page = self.clone();
+        Rc::clone(self).download(resource, Rc::new(move || then(&page)));
+    }
+
+    pub(crate) fn on_click(
+        &self,
+        action: impl Fn(&ActivityHandle) + 'static,
+    ) -> Callback<MouseEvent> {
+        let page = self.clone();
+        Callback::from(move |_| action(&page))
+    }
+
+    pub(crate) fn close_dialog_callback(&self) -> Callback<()> {
+        self.callback(PageEvent::Open(Dialog::None))
     }
 
     pub(crate) fn callback<E>(&self, message: impl Into<Message> + Clone + 'static) -> Callback<E> {
@@ -109,6 +108,17 @@ impl ActivityHandle {
     }
 }
 
+/// A button whose action is decided when it is pressed.
+pub(crate) fn render_button(
+    page: &ActivityHandle,
+    text: AttrValue,
+    class: &'static str,
+    testid: &'static str,
+    action: fn(&ActivityHandle),
+) -> Html {
+    html! { <button key={testid} {class} data-testid={testid} onclick={page.on_click(action)}>{ text }</button> }
+}
+
 macro_rules! message_from {
     ($($variant:ident($($source:ty),*)),*) => {$($(
         impl From<$source> for Message {
@@ -120,14 +130,22 @@ macro_rules! message_from {
 }
 
 message_from!(
-    Rules(LessonEvent, DrillEvent, StoryEvent, PuzzleEvent),
+    Rules(
+        LessonEvent,
+        ExamEvent,
+        DrillEvent,
+        StoryEvent,
+        PuzzleEvent,
+        LearnerEvent,
+        AssignmentEvent
+    ),
     Workbench(Event, PageEvent, TerminalEvent),
     Session(Request),
-    Page(PageRequest, ExamRequest)
+    Page(PageRequest, Link)
 );
 
-impl From<ExamRequest> for PageRequest {
-    fn from(request: ExamRequest) -> PageRequest {
-        PageRequest::Exam(request)
+impl From<Link> for PageRequest {
+    fn from(link: Link) -> PageRequest {
+        PageRequest::Open(link)
     }
 }

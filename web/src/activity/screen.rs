@@ -11,6 +11,18 @@ use frame::{Action, Offer, OtherCluster, Tip};
 #[derive(Default)]
 pub(crate) struct Screen {
     pub(crate) has_guide: bool,
+    /// On a small screen, the guide is a pane of its own.
+    pub(crate) has_guide_pane: bool,
+    /// The guide says what to do, so the stage suggests nothing.
+    pub(crate) is_guiding: bool,
+    /// The step's goals are met.
+    pub(crate) is_passed: bool,
+    /// The task is a question, whose answer no view may show.
+    pub(crate) hides_answer: bool,
+    /// The activity ends a pause itself.
+    pub(crate) ends_pause: bool,
+    /// The members and the controls that the step points at, as tokens for the style sheet.
+    pub(crate) spots: Option<String>,
     /// The guide has a result, which stays beside any view.
     pub(crate) has_result: bool,
     pub(crate) stage: Stage,
@@ -30,6 +42,16 @@ pub(crate) struct Screen {
     pub(crate) shows_values: bool,
     /// The solution from which a touch screen offers words to tap, if it offers any.
     pub(crate) words: Option<Vec<String>>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Page {
+    /// The guide, the stage and the terminal.
+    Panes,
+    /// The board of manual mode.
+    Board,
+    /// The activity has the whole window.
+    Own,
 }
 
 /// How much of the stage is shown.

@@ -4,37 +4,79 @@
 //! Storage is not an effect: a write must first read what another tab has stored, without a gap
 //! between the two. It is behind [`Stores`], which tests keep in memory.
 
-use super::Activity;
+use super::event::ActivityEvent;
+use super::handle::PageRequest;
 use super::learner::Learner;
-use super::lesson::update::LessonEvent;
+use super::link::Link;
+use super::workbench::library::Resource;
 use super::workbench::page::PageEvent;
 use super::workbench::{Event, Workbench};
 use crate::browser::language::fill;
 use crate::browser::storage::Stores;
+use crate::session::branches::Recording;
 use crate::session::branches::SeekTarget;
 use crate::session::diagram::OpenQuestion;
+use crate::session::query::Query;
 use crate::session::replay::ReplayEvent;
+use crate::session::section::Section;
 use frame::session::{Moment, SessionInput};
-use frame::{Action, GoalView, HighlightTarget, LessonIndex, ToLab};
+use frame::{Action, FromLab, SessionOptions, ToLab};
 use std::cell::Cell;
 use std::rc::Rc;
 use why::Question;
 
+/// What any activity may ask of the app. An event that answers an effect is dropped if another
+/// session is shown by then.
 pub(crate) enum Effect {
     Send(ToLab),
+    /// Sends a query with this call id, and turns its reply into an event.
+    Ask(u64, ToLab, Box<dyn FnOnce(FromLab) -> Option<ActivityEvent>>),
     /// Performs an input at once, as if the user had.
     Input(Input),
     /// Presses the button of an action.
     Press(Action),
-    /// Enters a visible line, and reports its call with [`LessonEvent::PlayerLineEntered`].
-    EnterPlayerLine(String),
+    /// Enters a visible line in the first terminal, and reports its call.
+    EnterLine(String, fn(u64) -> ActivityEvent),
     /// Enters lines as if the learner had pressed their Run button.
     RunLines(Vec<String>),
     Seek(SeekTarget),
     /// Starts a branch at a moment of another, and plays on.
     Fork(usize, Moment),
+
+    /// Gives the activity a new cluster, in place of any that it has.
+    Start(Start),
+    /// The same for a recorded session. `None` is the one for which the activity was opened.
+    Replay(Option<Recording>),
+    /// Sets up the next cluster out of sight.
+    Prepare(Start),
+    /// Opens the recording of an activity.
+    OpenRecording(Link, session_format::Session),
+    /// Ends the session, and returns to the one before it. A recording that is still waiting for
+    /// its activity opens as a playground.
+    GoBack,
+    /// Ends the sessions of the activities that these links continue.
+    End(Vec<Link>),
+    /// Ends the session, and shows a section.
+    LeaveFor(Section),
+    /// From now on, the entered lines wait for the next session.
+    HoldLines,
+    /// Opens an activity, and enters those lines there.
+    OpenForHeldLines(Link),
+    Request(PageRequest),
+
+    /// Sends the event after the remaining effects.
+    Emit(ActivityEvent),
     /// Sends the event after this many milliseconds.
-    After(u32, LessonEvent),
+    After(u32, ActivityEvent),
+    /// Sends the event once the download has ended, or at once if there is no need for one.
+    Load(Resource, ActivityEvent),
+    /// Downloads a file that an index names.
+    Fetch(String, Rc<dyn Fn(Result<Vec<u8>, String>) -> ActivityEvent>),
+    /// Sends the event if the user agrees.
+    Confirm(String, ActivityEvent),
+    /// Asks the browser to keep the stored data.
+    Persist,
+
     UpdateUrl,
     /// Keeps the current URL in the browser's history.
     PushHistory,
@@ -42,50 +84,31 @@ pub(crate) enum Effect {
     FocusConsole,
     /// Focuses the element that a selector matches, if a click has removed the focused one.
     RestoreFocus(String),
-    /// Opens the view and the tab that show these parts.
-    Highlight(Vec<HighlightTarget>),
     CloseEditor,
-    /// Starts a new session for the open lesson, at this step.
-    StartLesson(usize),
-    /// Returns to the library with the error.
-    AbandonLessonLoad(String),
-    LeaveLesson,
-    RecordExamTask(Option<Vec<GoalView>>),
-    ResetExamTask,
-    StartDrill(Box<frame::Drill>),
-    /// Sets up the cluster of the set's next drill, out of sight.
-    PrepareDrill(Box<frame::Drill>),
-    /// Requests the drill with this id and seed.
-    OpenDrill(String, u64),
-    /// Requests the next drill of a series.
-    StartNextDrill,
-    FinishSet,
-    /// Downloads the patterns, and answers with [`DrillEvent::PatternsLoaded`].
-    LoadDrills,
-    /// Brings the story's session to its scene and phase.
-    ShowStory,
-    /// Leaves the story for the next lesson.
-    FinishStory,
-    /// Stores the puzzle's moves in the tab, under this key.
-    KeepMoves(String),
-    LeavePuzzle,
-    WarnAboutWorkInTab,
+}
+
+/// A new cluster.
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct Start {
+    pub(crate) options: SessionOptions,
+    /// A script that runs before the cluster is shown.
+    pub(crate) opening: Option<String>,
+    /// The hidden line that the activity runs first. A prepared cluster has begun it already.
+    pub(crate) setup: String,
 }
 
 /// What a rule knows of the world outside the state.
 pub(crate) struct Environment<'e> {
     pub(crate) stores: Stores,
-    /// The number of the shown session, and its owner.
-    pub(crate) session: u64,
-    pub(crate) owner: Activity,
     pub(crate) last_call: &'e Cell<u64>,
     /// The user has entered commands that wait for a set-up.
     pub(crate) has_queued_input: bool,
     /// The Raft diagram is in sight.
     pub(crate) shows_diagram: bool,
-    /// The learner's progress, and the site's lessons and scenes once they have loaded.
-    pub(crate) learner: Rc<Learner>,
-    pub(crate) index: Option<Rc<LessonIndex>>,
+    /// The code of the page's language.
+    pub(crate) language: String,
+    /// A new random seed.
+    pub(crate) seed: u64,
     pub(crate) now_ms: u64,
     /// Days since 1970 in the local time zone.
     pub(crate) today: u32,
@@ -137,6 +160,48 @@ pub(crate) enum Input {
 }
 
 impl<A> Update<'_, A> {
+    /// The same call, for an activity's rules.
+    pub(crate) fn with<'b, B>(&'b mut self, own: &'b mut B) -> Update<'b, B> {
+        Update { state: self.state, own, env: self.env, effects: self.effects }
+    }
+
+    pub(crate) fn learner(&self) -> &Learner {
+        &self.state.page.learner
+    }
+
+    pub(crate) fn learner_mut(&mut self) -> &mut Learner {
+        Rc::make_mut(&mut self.state.page.learner)
+    }
+
+    pub(crate) fn open(&mut self, link: Link) {
+        self.push(Effect::Request(PageRequest::Open(link)));
+    }
+
+    pub(crate) fn ask<Q: Query, E: Into<ActivityEvent>>(
+        &mut self,
+        query: Q,
+        then: impl FnOnce(Q::Report) -> E + 'static,
+    ) {
+        let call = self.next_call();
+        let answer = move |reply| Q::decode(reply).map(|report| then(report).into());
+        self.push(Effect::Ask(call, query.into_message(call), Box::new(answer)));
+    }
+
+    pub(crate) fn show_notice(&mut self, text: String) {
+        self.state.reduce(PageEvent::Notice(text));
+    }
+
+    /// Reports that graded work could only be stored in this tab.
+    pub(crate) fn warn_about_work_in_tab(&mut self) {
+        if !std::mem::replace(&mut self.state.page.has_work_warning, true) {
+            self.show_notice(fill(
+                "The browser's storage is full or blocked, so only this tab has your latest work. Keep \
+                 it open until you have your result.",
+                &[],
+            ));
+        }
+    }
+
     /// Opens an explanation in place of the diagram.
     pub(crate) fn open_explanation(&mut self, question: Question) {
         let call = self.next_call();

@@ -6,8 +6,8 @@ use super::controller::address::page_url;
 use super::controller::effects::notify;
 use super::controller::input_queue::submit_input;
 use super::share::{link_to_moment, open_session};
-use super::state::State;
-use crate::activity::lesson::update::LessonEvent;
+use crate::activity::event::Signal;
+use crate::activity::state::State;
 use crate::activity::update::Input;
 use crate::activity::workbench::Event;
 use crate::browser::dom::{get_property, set_property};
@@ -179,19 +179,19 @@ fn exec(controller: &Rc<Controller>, line: &JsValue, options: &JsValue) -> Promi
     let console = number_option(options, "console").filter(|console| *console > 0);
     let host = console.map_or(host.clone(), |console| format!("{host}:{console}"));
     let line = crate::app::controller::hidden_lines::prepare_entry(controller, &host, line);
-    notify(controller, LessonEvent::ReleaseHold);
-    notify(controller, LessonEvent::LineEntered(line.clone()));
+    notify(controller, Signal::Unattended);
+    notify(controller, Signal::LineEntered(line.clone()));
     submit_unattended(controller, Input::Line { host, line }).promise
 }
 
 fn perform_action(controller: &Rc<Controller>, action: &JsValue) -> Result<Deferred, String> {
-    notify(controller, LessonEvent::ReleaseHold);
+    notify(controller, Signal::Unattended);
     match get_string(action, "kind").as_deref() {
         Some("seek") => seek(controller, action),
         Some("load") => {
             let text =
                 get_string(action, "text").ok_or("load needs text: a link or a session file")?;
-            Ok(open_session(controller, crate::app::share::Source::Api(text), None))
+            Ok(open_session(controller, crate::app::share::Source::Api(text), false))
         }
         Some("step") if get_property(action, "back").is_truthy() => {
             let step_kind = parse_step_kind(get_string(action, "what").as_deref())?;
@@ -199,7 +199,7 @@ fn perform_action(controller: &Rc<Controller>, action: &JsValue) -> Result<Defer
         }
         _ => {
             let action = parse_action(action)?;
-            notify(controller, LessonEvent::ActionChosen(action.clone()));
+            notify(controller, Signal::ActionChosen(action.clone()));
             Ok(submit_unattended(controller, Input::Action(action)))
         }
     }

@@ -3,22 +3,24 @@
 //! Tooltips and the help dialog list each shortcut.
 
 use super::controller::Controller;
+use crate::activity::handle::ActivityHandle;
+use crate::activity::screen::Page;
 use crate::session::diagram::WalkthroughEvent;
 use crate::session::handle::{Request, SessionOwner};
 use crate::session::section::Section;
 
 use super::controller::address::follow_address;
 use super::controller::requests::focus_console;
-use super::controller::second_module::with_second_module;
+use super::controller::second_module::with_handle;
 use super::controller::timeline::{cycle_branch, step_back, toggle_comparison};
-use super::library::open_section;
-use super::presenting::{advance_presentation, rewind_presentation, set_presenting};
-use super::state::State;
 use super::view::cheat_sheet::open_cheat_sheet;
+use crate::activity::state::State;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::app::controller::address::open_section;
 use crate::browser::dom::{element_by_testid, focus_diagram, has_modal_dialog};
+use crate::place::presenting::{advance_presentation, rewind_presentation, set_presenting};
 use crate::terminal::key_names::key_name;
 use crate::views::Tab;
 use crate::views::diagram::choices::isolate_action;
@@ -187,8 +189,7 @@ fn is_handled_elsewhere(target: Option<&Element>, key: &str, controller: &Contro
     if controller.state().has_open_dialog()
         || has_modal_dialog()
         || controller.state().page.library.is_open()
-        || controller.state().activities.story.is_some()
-        || controller.state().shows_board(controller)
+        || controller.state().main_page() != Page::Panes
     {
         return true;
     }
@@ -219,21 +220,19 @@ fn handle_player_key(controller: &Rc<Controller>, target: Option<&Element>, key:
         return false;
     }
 
-    let has_own_page = state.activities.story.is_some() || state.shows_board(controller);
+    let has_own_page = state.main_page() != Page::Panes;
     let is_presenting = state.page.is_presenting && !has_own_page;
     match command {
         Command::Next | Command::Back if is_presenting => {
             // A control with the focus would come into sight.
             focus_diagram(None);
             match command {
-                Command::Next => advance_presentation(controller),
-                _ => rewind_presentation(controller),
+                Command::Next => with_handle(controller, advance_presentation),
+                _ => with_handle(controller, rewind_presentation),
             }
         }
         Command::Close
-            if is_presenting
-                && state.activities.learning.is_presented(&state)
-                && !state.session.is_explaining() =>
+            if is_presenting && state.has_lesson_slides() && !state.session.is_explaining() =>
         {
             return false;
         }
@@ -242,9 +241,7 @@ fn handle_player_key(controller: &Rc<Controller>, target: Option<&Element>, key:
         }
         // Page Up and Page Down scroll these texts.
         _ if key.starts_with("Page") && is_on(".lesson-step, .console") => return false,
-        Command::Close if has_own_page && state.page.is_presenting => {
-            set_presenting(controller, false)
-        }
+        Command::Close if has_own_page && state.page.is_presenting => present(controller, false),
         Command::Next if has_own_page => return player::press(command) || player::start(),
         _ => return player::press(command),
     }
@@ -254,7 +251,7 @@ fn handle_player_key(controller: &Rc<Controller>, target: Option<&Element>, key:
 fn handle_shortcut(controller: &Rc<Controller>, key: &str) -> bool {
     let presents = controller.state().page.is_presenting;
     match key {
-        "Escape" if presents => set_presenting(controller, false),
+        "Escape" if presents => present(controller, false),
         " " => toggle_pause(controller),
         "." => perform_action(controller, Action::Step { what: StepTarget::Event }),
         "," => perform_action(controller, Action::Step { what: StepTarget::Message }),
@@ -275,7 +272,7 @@ fn handle_shortcut(controller: &Rc<Controller>, key: &str) -> bool {
 /// Handles a letter while the diagram has the focus.
 fn handle_diagram_key(controller: &Rc<Controller>, key: &str) -> bool {
     match key {
-        "P" => set_presenting(controller, !controller.state().page.is_presenting),
+        "P" => present(controller, !controller.state().page.is_presenting),
         "c" => perform_action(controller, Action::Step { what: StepTarget::Commit }),
         "C" => step_back(controller, StepTarget::Commit),
         "v" => perform_action(controller, Action::Step { what: StepTarget::Role }),
@@ -287,11 +284,23 @@ fn handle_diagram_key(controller: &Rc<Controller>, key: &str) -> bool {
         "e" => open_cheat_sheet(controller),
         "d" => open_section(controller, Section::Commands),
         "l" => open_section(controller, Section::Lessons),
-        "n" => with_second_module(controller, |controller, code| (code.press_primary)(controller)),
+        "n" => with_handle(controller, press_primary),
         "s" | "k" | "p" | "i" => return act_on_selected(controller, key),
         _ => return forward_to_console(controller, key),
     }
     true
+}
+
+pub(crate) fn present(controller: &Rc<Controller>, is_on: bool) {
+    with_handle(controller, move |page| set_presenting(page, is_on));
+}
+
+/// Does what the screen's primary button does.
+fn press_primary(page: &ActivityHandle) {
+    let primary = page.state().screen().primary;
+    if let Some(message) = primary {
+        page.send(message);
+    }
 }
 
 fn perform_action(controller: &Rc<Controller>, action: Action) {

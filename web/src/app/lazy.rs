@@ -8,27 +8,23 @@
 use super::comparison::render_comparison;
 use super::controller::handle::ControllerHandle;
 use super::controller::second_module::{LazyFunctions, Loader, load_second_module};
-use super::presenting::bar::render_present_bar;
 use super::share::view::Share;
 use super::snapshot::view::SnapshotExplorer;
-use super::state::State;
 use super::timeline::seek_progress::render_seek_progress;
 use super::timeline::{BranchControls, Props as TimelineProps, Timeline};
-use super::view::activities::{
-    WelcomeReview, render_drill_panel, render_lesson_pane, render_story_page,
-};
 use super::view::attached::Blackholes;
 use super::view::cheat_sheet::CheatSheet;
 use super::view::help::Help;
+use super::view::language_select::render_language_select;
 use super::view::scene_intro::SceneIntro;
 use super::view::setup_notice::render_terminal_notice;
 use super::view::start_dialog::StartDialog;
-use super::view::title::DocumentTitle;
 use super::view::what_is_real::WhatIsRealDialog;
-use crate::activity::drill::linearizability::LinearizabilityDialog;
-use crate::activity::lesson::view::handout::Handout;
-use crate::activity::lesson::view::step_bar::StepBar;
+use crate::activity::state::State;
+use crate::activity::view as guides;
 use crate::activity::workbench::page::Dialog;
+use crate::place::library::view::{NextLesson, render_welcome_review};
+use crate::place::presenting::bar::render_present_bar;
 use crate::session::handle::SessionOwner;
 use crate::terminal::editor::view::Editor;
 use crate::terminal::view::pager::PagerView;
@@ -53,7 +49,6 @@ pub(crate) enum LazyComponent {
     Comparison,
     Demonstration,
     StartDialog,
-    DrillPanel,
     Editor,
     Explanation,
     Handout,
@@ -61,7 +56,7 @@ pub(crate) enum LazyComponent {
     WhatIsReal,
     Kubernetes,
     KubernetesHeadline,
-    LessonPane,
+    Guide,
     Library,
     Linearizability,
     Machines,
@@ -93,6 +88,7 @@ pub(crate) enum LazyComponent {
 
 /// Props are built from the state here, to keep that code out of the first module.
 fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &State) -> Html {
+    let page = controller.activity();
     let controller = controller.clone();
     match part {
         LazyComponent::Attached if state.session.params.is_attached => {
@@ -123,7 +119,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             }
         }
         LazyComponent::Comparison => render_comparison(controller, state),
-        LazyComponent::Demonstration => crate::app::demonstration::render_editor(controller, state),
+        LazyComponent::Demonstration => crate::place::demonstration::render_editor(page, state),
         LazyComponent::Timeline => {
             html! { <Timeline ..TimelineProps::from_state(controller, state) /> }
         }
@@ -134,11 +130,11 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                     open={state.page.dialog == Dialog::Start}
                     frame={state.session.diagram.stable_frame.clone()}
                     options={state.session.params.options.clone()}
-                    learning={state.activities.learning.clone()}
+                    library={state.page.library.clone()}
                 />
-            }
-        }
-        LazyComponent::Editor => {
+}
+}
+LazyComponent::Editor => {
             html! {
                 <Editor
                     terminal={controller.terminal()}
@@ -147,23 +143,13 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                 />
             }
         }
-        LazyComponent::DrillPanel => render_drill_panel(&controller, state),
+
         LazyComponent::Explanation => {
             crate::views::explanation::render_explanation(controller.session(), &state.session)
         }
-        LazyComponent::Handout => {
-            // A scenario's handout would print its solution.
-            let lesson = state
-                .activities
-                .learning
-                .lesson
-                .clone()
-                .filter(|it| !crate::session::params::is_scenario(&it.id));
-            let lesson = lesson.filter(|_| state.activities.learning.allows_help());
-            crate::app::slides::render_slides(controller.clone(), state)
-                .unwrap_or_else(|| html! { <Handout page={controller.activity()} {lesson} /> })
-        }
-        LazyComponent::Help => {
+        LazyComponent::Handout => crate::place::slides::render_slides(page.clone(), state)
+            .unwrap_or_else(|| guides::render_handout(page, state)),
+LazyComponent::Help => {
             html! { <Help {controller} open={state.page.dialog == Dialog::Help} /> }
         }
         LazyComponent::WhatIsReal => {
@@ -196,8 +182,8 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                 />
             }
         }
-        LazyComponent::LessonPane => render_lesson_pane(&controller, state),
-        LazyComponent::Library => crate::app::library::view::render_library(&controller, state),
+        LazyComponent::Guide => guides::render_guide(&page, state),
+        LazyComponent::Library => crate::place::library::view::render_library(&page, state),
         LazyComponent::Machines => {
             html! {
                 <Machines
@@ -206,29 +192,11 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                 />
             }
         }
-        LazyComponent::Linearizability => {
-            html! {
-                <LinearizabilityDialog
-                    page={controller.activity()}
-                    open={state.page.dialog == Dialog::Linearizability}
-                />
-            }
-        }
-        LazyComponent::ManualMode => {
-            crate::app::manual::view::render_manual_mode(controller, state)
-        }
-        LazyComponent::Story => render_story_page(&controller, state),
-        LazyComponent::StepBar => {
-            html! {
-                <StepBar
-                    page={controller.activity()}
-                    learning={state.activities.learning.clone()}
-                    onward={state.onward()}
-                    hidden={state.activities.drill.open}
-                />
-            }
-        }
-        LazyComponent::Pager => state
+        LazyComponent::Linearizability => guides::render_linearizability(page, state),
+LazyComponent::ManualMode => guides::render_board(page, state),
+LazyComponent::Story => guides::render_own_page(&page, state, render_language_select(&controller, "story-language")),
+LazyComponent::StepBar => guides::render_step_bar(page, state),
+LazyComponent::Pager => state
             .terminal
             .pager
             .iter()
@@ -239,18 +207,18 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             })
             .collect(),
         LazyComponent::RegistryOffer => crate::app::view::registry_offer::render_registry_offer(&controller),
-        LazyComponent::SlideOutput => crate::app::presenting::slide::render_output(&controller, state),
-        LazyComponent::SlideTitle => crate::app::presenting::slide::render_title(state),
-        LazyComponent::PresentBar => render_present_bar(&controller, state),
+        LazyComponent::SlideOutput => crate::place::presenting::slide::render_output(&page, state),
+        LazyComponent::SlideTitle => crate::place::presenting::slide::render_title(state),
+        LazyComponent::PresentBar => render_present_bar(&page, state),
         LazyComponent::Tab(tab) => tab.render(ViewContext {
-            is_guided: state.activities.learning.is_guiding(),
+            is_guided: state.screen().is_guiding,
             session: controller.session(),
             state: &state.session,
 
             offers_explanations: state.offers_explanations(),
         }),
         LazyComponent::Teaching => {
-            crate::app::classroom::view::render_teaching(controller, state)
+            crate::place::classroom::view::render_teaching(page, state)
         }
         LazyComponent::SeekProgress => render_seek_progress(&controller, state),
         LazyComponent::Share => {
@@ -266,31 +234,12 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                 />
             }
         }
-        LazyComponent::Title => {
-            html! {
-                <DocumentTitle
-                    puzzle={crate::app::controller::puzzle::shown_puzzle(&controller)}
-                    {controller}
-                    learning={state.activities.learning.clone()}
-                    drill={state.activities.drill.clone()}
-                    params={state.session.params.clone()}
-                    section={state.page.library.section}
-                />
-            }
-        }
-        LazyComponent::NextLesson => {
-            html! {
-                <crate::app::library::view::NextLesson
-                    {controller}
-                    library={state.page.library.clone()}
-                    learning={state.activities.learning.clone()}
-                />
-            }
-        }
-        LazyComponent::WelcomeReview => {
-            html! { <WelcomeReview {controller} drill={state.activities.drill.clone()} /> }
-        }
-        LazyComponent::FetchAhead => crate::app::library::ahead::render(&controller, state),
+        LazyComponent::Title => crate::place::title::render_title(state),
+        LazyComponent::NextLesson => html! {
+            <NextLesson {page} library={&state.page.library} learner={&state.page.learner} />
+        },
+LazyComponent::WelcomeReview => render_welcome_review(&page, state),
+LazyComponent::FetchAhead => crate::place::library::ahead::render(&page, state),
         LazyComponent::Words => crate::app::view::terminal::render_words(controller, state),
         LazyComponent::Upload => html! { <Upload terminal={controller.terminal()} /> },
         LazyComponent::Registry => {
@@ -312,8 +261,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                 <SceneIntro
                     {controller}
                     scene={state.session.params.scene.clone()}
-                    hidden={state.activities.drill.open
-                        || state.activities.learning.open
+                    hidden={state.has_steps()
                         || state.shows_demonstration_editor()}
                 />
             }

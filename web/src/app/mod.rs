@@ -3,30 +3,22 @@
 
 pub(crate) mod api;
 pub(crate) mod benchmark;
-pub(crate) mod classroom;
 pub(crate) mod comparison;
 pub(crate) mod controller;
-pub(crate) mod demonstration;
 pub(crate) mod focus;
 pub(crate) mod frame_links;
 pub(crate) mod grid;
 pub(crate) mod keyboard;
 pub(crate) mod lazy;
-pub(crate) mod library;
-pub(crate) mod manual;
 pub(crate) mod menus;
-pub(crate) mod presenting;
 pub(crate) mod share;
-pub(crate) mod slides;
 pub(crate) mod snapshot;
-pub(crate) mod state;
-pub(crate) mod teacher_tools;
 pub(crate) mod timeline;
 pub(crate) mod view;
 
+use crate::activity::learner::Learner;
 use crate::activity::workbench::page::PageEvent;
-use controller::drill::start_drill_from_url;
-use controller::lesson::open_lesson_from_url;
+use crate::browser::storage::Stores;
 use gloo::events::EventListener;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
@@ -43,7 +35,7 @@ fn start() {
     let search = attached.unwrap_or_else(|| crate::app::share::url_query(&window));
     let params =
         crate::session::params::Params { is_attached, ..crate::session::params::parse(&search) };
-    let story = params.story;
+
     let remembered = (
         crate::activity::workbench::settings::Settings::load(),
         crate::activity::workbench::settings::load_history(),
@@ -53,6 +45,11 @@ fn start() {
         lazy::LOADER,
     );
     controller.dispatch(PageEvent::SettingsLoaded(remembered.0, remembered.1));
+    let learner = Learner::load(
+        &Stores::of_browser(),
+        crate::activity::workbench::settings::detect_retention(),
+    );
+    controller.change_state(|it| it.page.learner = Rc::new(learner));
     controller.dispatch(PageEvent::WindowResized(crate::widgets::size::window_size()));
     if is_attached {
         controller
@@ -70,12 +67,6 @@ fn start() {
     crate::app::share::install(&controller);
     watch_reduced_motion(&window, &controller);
     controller.connect();
-    start_drill_from_url(&controller);
-    open_lesson_from_url(&controller);
-    crate::app::controller::puzzle::open_puzzle_from_url(&controller);
-    story
-        .into_iter()
-        .for_each(|scene| crate::app::controller::story::open_story(&controller, scene));
     let root = window.document().and_then(|d| d.get_element_by_id("app"));
     if let Some(root) = root {
         let props = crate::app::view::AppProps {

@@ -15,6 +15,22 @@ pub(crate) fn fetch(
     call_boot(function, &argument.map_or(JsValue::UNDEFINED, JsValue::from), callback);
 }
 
+/// Like [`fetch`], for a function that returns bytes.
+pub(crate) fn fetch_bytes(
+    function: &str,
+    argument: Option<&str>,
+    callback: impl Fn(Result<Vec<u8>, String>) + Clone + 'static,
+) {
+    fetch(function, argument, move |it| {
+        callback(it.map(|it| js_sys::Uint8Array::new(&it).to_vec()))
+    });
+}
+
+/// Fetches a file that one of the indexes names.
+pub(crate) fn fetch_file(name: &str, callback: impl Fn(Result<Vec<u8>, String>) + Clone + 'static) {
+    fetch_bytes("fetchLessons", Some(name), callback);
+}
+
 /// Like [`fetch`], with any argument.
 pub(crate) fn call_boot(
     function: &str,

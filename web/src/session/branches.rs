@@ -231,6 +231,21 @@ impl SessionState {
     }
 }
 
+/// A recorded session, and the moment at which to open it.
+#[derive(Clone)]
+pub(crate) struct Recording {
+    pub(crate) branches: Branches,
+    pub(crate) target: SeekTarget,
+}
+
+impl Recording {
+    /// One branch, paused at a moment.
+    pub(crate) fn at(log: SessionLog, moment: Moment) -> Recording {
+        let target = SeekTarget { branch: 0, moment, plays: false };
+        Recording { branches: Branches::from_log(log), target }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -17,7 +17,8 @@ pub(crate) struct Connection {
 pub(crate) struct Session {
     /// Starts at 1 and tags the session's messages.
     pub(crate) number: u64,
-    pub(crate) conductor: Conductor,
+    /// `None` while its activity is loading.
+    pub(crate) conductor: Option<Conductor>,
     /// A frame request is pending.
     pub(crate) is_frame_pending: bool,
 }
@@ -41,9 +42,10 @@ impl Connection {
     }
 
     pub(crate) fn send(&self, message: &ToLab) {
-        if let Some(session) = self.session.borrow().as_ref() {
+        if let Some(conductor) = self.session.borrow().as_ref().and_then(|it| it.conductor.as_ref())
+        {
             // A dead worker is reported through its error event.
-            let _ = session.conductor.send(message);
+            let _ = conductor.send(message);
         }
     }
 

@@ -6,6 +6,7 @@ pub(crate) mod conductor;
 pub(crate) mod connection;
 pub(crate) mod diagram;
 pub(crate) mod handle;
+pub(crate) mod links;
 pub(crate) mod pace;
 pub(crate) mod params;
 pub(crate) mod poll;

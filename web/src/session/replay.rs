@@ -444,9 +444,9 @@ impl SessionState {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::activity::state::State;
     use crate::activity::workbench::Event;
     use crate::activity::workbench::terminal::TerminalEvent;
-    use crate::app::state::State;
     use frame::{CallView, FromLab};
     use timeline::facts::{Answer, Call, Facts, Member, MemberIndex, Request, Run};
 

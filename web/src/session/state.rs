@@ -1,6 +1,6 @@
 //! The state of one session, which views may read. Pure.
 
-use super::branches::{Branches, PendingSeek};
+use super::branches::{Branches, PendingSeek, SeekTarget};
 use super::diagram::DiagramState;
 use super::params::Params;
 use super::timeline::Timeline;
@@ -27,7 +27,9 @@ pub(crate) struct SessionState {
     pub(crate) seeking: Option<PendingSeek>,
     /// The seeks of a [visit](super::handle::Request::Visit) that have not arrived yet.
     pub(crate) visits_left: usize,
-    /// A recorded session is about to replace this one.
+    /// It has no cluster yet, because its activity is still loading.
+    pub(crate) is_waiting: bool,
+    /// That cluster is going to be a recorded one.
     pub(crate) is_opening: bool,
     /// The number of seeks that have arrived. Anything derived from earlier frames is then stale.
     pub(crate) seek_count: u32,
@@ -108,6 +110,7 @@ impl SessionState {
             timeline: Timeline::default(),
             seeking: None,
             visits_left: 0,
+            is_waiting: false,
             is_opening: false,
             seek_count: 0,
             board: BoardState::default(),
@@ -115,6 +118,22 @@ impl SessionState {
             subjects: Subjects::default(),
             commands: Rc::default(),
         }
+    }
+
+    /// The current branch up to the moment shown, or up to the target of a seek.
+    pub(crate) fn log_until_now(&self) -> frame::session::SessionLog {
+        let SeekTarget { branch, moment, .. } = self.current_target();
+        self.branches.all[branch].log.until(moment)
+    }
+
+    /// The moment that the page shows, or the one that it is on its way to.
+    pub(crate) fn current_target(&self) -> SeekTarget {
+        let shown = SeekTarget {
+            branch: self.branches.current,
+            moment: self.moment(),
+            plays: !self.is_paused(),
+        };
+        self.seeking.as_ref().map_or(shown, |seeking| seeking.target)
     }
 
     pub(crate) fn is_explaining(&self) -> bool {

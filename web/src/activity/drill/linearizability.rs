@@ -1,6 +1,9 @@
 //! The dialog of the drill "Is this history linearizable?". It needs no cluster.
 
-use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::handle::ActivityHandle;
+use crate::activity::learner::LearnerEvent;
+use crate::activity::learner::progress::StepOutcome;
+use crate::activity::link::LINEARIZABILITY;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::random_seed;
@@ -139,12 +142,12 @@ fn Drill(props: &Props) -> Html {
     let page = props.page.clone();
     let round = use_reducer(|| {
         let params = Rc::clone(&page.session_state().params);
-        let is_linked = params.drill.as_deref() == Some(crate::activity::drill::LINEARIZABILITY);
+        let is_linked = params.drill.as_deref() == Some(crate::activity::link::LINEARIZABILITY);
         Round::new(if is_linked { params.options.seed } else { random_seed() }, Score::default())
     });
     use_effect_with(round.score.is_enough(), move |is_done| {
         if *is_done {
-            page.send(PageRequest::RecordSolved(super::LINEARIZABILITY));
+            page.send(LearnerEvent::Solved(LINEARIZABILITY, StepOutcome::Unaided));
         }
     });
     let on_click = |step: fn() -> Step| {
@@ -205,7 +208,7 @@ fn Drill(props: &Props) -> Html {
                 >
                     { say("No order fits") }
                 </button>
-                <a href={format!("?drill={}&seed={}", crate::activity::drill::LINEARIZABILITY, round.seed)}>
+                <a href={format!("?drill={}&seed={}", crate::activity::link::LINEARIZABILITY, round.seed)}>
                     { say("Link to this history") }
                 </a>
                 <span

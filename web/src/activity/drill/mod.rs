@@ -1,30 +1,27 @@
-//! The drill panel's state: the current drill, its goals and the learner's results. Pure.
+//! The drill panel's state: the current drill and its goals. Pure.
 
 pub(crate) mod linearizability;
 pub(crate) mod practice;
-pub(crate) mod results;
-pub(crate) mod set;
 pub(crate) mod update;
 pub(crate) mod view;
 
+pub(crate) use super::guide::step::Phase;
+use super::guide::step::{Checks, HasStep};
+use super::learner::drill_set::DrillSet;
+use super::link::DrillLink;
 use super::screen::{Controls, Replays, Screen, Stage, Tips};
 use super::workbench::Workbench;
 use super::workbench::layout::Layout;
 use crate::widgets::ByIdentity;
-use drills::{Feedback, Knowledge, Pattern, View};
+use drills::{Feedback, Pattern, View};
 use frame::{Drill, GoalView};
-use results::Results;
-use set::DrillSet;
 use std::rc::Rc;
 use update::DrillEvent;
 
-/// The id of the drill in [`linearizability`].
-pub(crate) const LINEARIZABILITY: &str = "linearizable";
-
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct DrillState {
-    /// The panel is shown.
-    pub(crate) open: bool,
+    /// What was asked for. Once the drill is chosen, it names that one.
+    pub(crate) link: DrillLink,
     pub(crate) phase: Phase,
     pub(crate) drill: Option<Rc<Drill>>,
     /// The drill's pattern, which has the texts to translate.
@@ -42,12 +39,6 @@ pub(crate) struct DrillState {
     pub(crate) shows_solution: bool,
     /// The number of commands that have finished since the drill began.
     pub(crate) tries: u32,
-    /// The active session belongs to the drill.
-    pub(crate) has_session: bool,
-    /// The moment to replay to once the drill of a recorded session is known.
-    pub(crate) resume_target: Option<crate::session::branches::SeekTarget>,
-    /// The panel was opened from a lesson, to which leaving it returns.
-    pub(crate) returns_to_lesson: bool,
     /// The outcome has been recorded.
     is_recorded: bool,
     /// A command has failed.
@@ -60,88 +51,38 @@ pub(crate) struct DrillState {
     was_tipped: bool,
     /// The wall time of the pass.
     passed_ms: u64,
-    /// The set that the drill belongs to. A finished one stays for its summary.
+    /// The set that the drill belongs to.
     pub(crate) set: Option<DrillSet>,
-    /// The topic to which the next drills are limited.
-    pub(crate) topic: Option<String>,
-    pub(crate) results: Results,
-    /// The etcd release for the drills that work in it: the playground's.
-    pub(crate) release: String,
-    /// All drills, once they have been downloaded.
-    pub(crate) patterns: Option<ByIdentity<Vec<Pattern>>>,
-    /// The request that waits for that download: a drill's id, if it names one, and the seed.
-    pub(crate) waiting_request: Option<(Option<String>, u64)>,
-    /// The id and title of each drill to repeat.
-    pub(crate) to_repeat: Vec<(String, String)>,
-    /// Ids of the pending calls for the set-up and a goal check. 0 means none.
-    pub(crate) setup_call: u64,
-    pub(crate) evaluation_call: u64,
-    /// The virtual time of the last goal check.
-    evaluated_us: u64,
+    /// The etcd release for the drills that work in it.
+    release: String,
+    /// The call of the set-up, while that runs.
+    setup_call: Option<u64>,
+    checks: Checks,
 }
 
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) enum Phase {
-    /// No drill is under way.
-    #[default]
-    Idle,
-    /// A drill has been requested, or its session is starting.
-    Preparing,
-    Open,
-    Passed,
-    Failed(String),
+impl HasStep for Rc<DrillState> {
+    fn checks(&mut self) -> &mut Checks {
+        &mut Rc::make_mut(self).checks
+    }
 }
 
 impl DrillState {
-    /// The state for a drill whose session is starting. A recorded drill has no pattern at first.
-    pub(crate) fn with_new_drill(&self, drill: Drill) -> DrillState {
-        DrillState {
-            open: true,
-            phase: Phase::Preparing,
-            drill: Some(Rc::new(drill)),
-            has_session: true,
-            returns_to_lesson: self.returns_to_lesson,
-            topic: self.topic.clone(),
-            set: self.set.clone(),
-            ..self.without_drill()
-        }
+    pub(crate) fn new(link: DrillLink) -> DrillState {
+        DrillState { link, ..DrillState::default() }
     }
 
-    /// The same, with the drill's pattern.
-    pub(crate) fn with_drill_and_pattern(&self, drill: Drill) -> DrillState {
-        let pattern = self.find_pattern(&drill.id);
+    /// The state at the beginning of a drill.
+    fn beginning(&self, drill: Drill, patterns: &[Pattern]) -> DrillState {
+        let pattern = patterns.iter().find(|pattern| pattern.id == drill.id);
         DrillState {
+            link: DrillLink { id: Some(drill.id.clone()), seed: drill.seed, ..self.link.clone() },
+            drill: Some(Rc::new(drill)),
             is_lookup: pattern.is_some_and(Pattern::is_lookup),
             pattern: pattern.map(|it| ByIdentity(Rc::new(it.clone()))),
-            ..self.with_new_drill(drill)
-        }
-    }
-
-    /// The state after leaving the drill.
-    pub(crate) fn without_drill(&self) -> DrillState {
-        DrillState {
-            results: self.results.clone(),
+            set: self.set.clone(),
             release: self.release.clone(),
-            patterns: self.patterns.clone(),
-            to_repeat: self.to_repeat.clone(),
-            set: self.set.clone().filter(DrillSet::is_finished),
             ..DrillState::default()
         }
-    }
-
-    fn find_pattern(&self, id: &str) -> Option<&Pattern> {
-        self.patterns.as_ref()?.iter().find(|pattern| pattern.id == id)
-    }
-
-    /// It is empty until the patterns have been downloaded.
-    pub(crate) fn knowledge(&self, today: u32) -> Knowledge<'_> {
-        let patterns = self.patterns.as_deref().map_or(&[][..], Vec::as_slice);
-        Knowledge::new(patterns, &self.results.attempts(), today)
-    }
-
-    /// The release in which a drill runs.
-    pub(crate) fn release_for(&self, id: &str) -> &str {
-        self.find_pattern(id).map_or(&self.release, |it| it.choose_release(&self.release))
     }
 
     /// Whether the learner has had a hint, a tip with the solution, or a view that may have shown the answer.
@@ -152,14 +93,9 @@ impl DrillState {
             || (self.is_lookup && self.has_looked)
     }
 
-    /// Whether a drill of a set is shown.
-    pub(crate) fn is_in_set(&self) -> bool {
-        self.open && self.set.is_some()
-    }
-
     /// Whether an unanswered look-up is shown.
     pub(crate) fn hides_answer(&self) -> bool {
-        self.open && self.is_lookup && self.phase != Phase::Passed
+        self.is_lookup && self.phase != Phase::Passed
     }
 
     pub(crate) fn screen(&self, state: &Workbench) -> Screen {
@@ -168,6 +104,7 @@ impl DrillState {
         let is_calm = !state.page.is_presenting;
         Screen {
             has_guide: true,
+            hides_answer: self.hides_answer(),
             stage: self.stage(state),
             layout: Layout::Terminal,
             controls: Controls { is_calm, hides_faults: is_calm, ..Controls::default() },
@@ -190,10 +127,10 @@ impl DrillState {
             || state.page.tab.is_some()
             || state.page.is_presenting
             || state.maximised.is_some();
-        let view = self.pattern.as_ref().filter(|_| self.open).map(|it| it.view);
+        let view = self.pattern.as_ref().map(|it| it.view);
         match view {
-            None | Some(View::None) if self.is_in_set() => Stage::Nothing,
-            Some(_) if self.is_in_set() => Stage::View,
+            None | Some(View::None) if self.link.is_in_set => Stage::Nothing,
+            Some(_) if self.link.is_in_set => Stage::View,
             None | Some(View::None) if !has_chosen => Stage::Nothing,
             _ => Stage::Whole,
         }

@@ -1,11 +1,12 @@
 //! The practice page: the levels with each command's strength and depth, or the summary of a set.
 
-use super::results::Outcome;
-use super::set::DrillSet;
-use super::update::DrillEvent;
 use super::view::render_counts;
-use super::{DrillState, Phase};
 use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::learner::drill_results::Outcome;
+use crate::activity::learner::drill_results::Results;
+use crate::activity::learner::drill_set::DrillSet;
+use crate::activity::learner::{Learner, LearnerEvent};
+use crate::activity::workbench::library::{self, Library};
 use crate::browser::site::has_content;
 use crate::session::section::Section;
 
@@ -31,33 +32,36 @@ const REPEATS_MAX: usize = 12;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) page: ActivityHandle,
-    pub(crate) drill: Rc<DrillState>,
+    pub(crate) learner: Rc<Learner>,
+    pub(crate) library: Rc<Library>,
 }
 
 /// Everything that the page is drawn from.
 struct Practice<'p> {
     page: &'p ActivityHandle,
-    state: &'p Rc<DrillState>,
+    learner: &'p Rc<Learner>,
+    library: &'p Rc<Library>,
     patterns: &'p [Pattern],
     knowledge: Knowledge<'p>,
 }
 
 #[component]
-pub(crate) fn PracticePage(Props { page, drill: state }: &Props) -> Html {
-    use_effect_with(page.clone(), |page| page.send(DrillEvent::LoadPatterns));
-    let summary = state.set.as_ref().filter(|set| set.is_finished());
-    use_effect_with((summary.is_some(), state.patterns.is_some()), |_| {
+pub(crate) fn PracticePage(Props { page, learner, library }: &Props) -> Html {
+    use_effect_with(page.clone(), |page| page.send(PageRequest::Load(library::PATTERNS)));
+    let summary = learner.finished_set.as_ref();
+    use_effect_with((summary.is_some(), library.patterns.is_some()), |_| {
         restore_lost_focus("[data-testid=drill-next]".into());
     });
 
-    let patterns = state.patterns.as_deref().map_or(&[][..], Vec::as_slice);
-    let knowledge = state.knowledge(today());
-    let error = if let Phase::Failed(text) = &state.phase { Some(text.clone()) } else { None };
-    let practice = Practice { page, state, patterns, knowledge };
+    let patterns = library.patterns();
+    let knowledge = learner.drills.knowledge(patterns, today());
+    let error = library.patterns.as_ref().and_then(|it| it.as_ref().err());
+    let error = error.map(|text| fill("The drills could not be loaded: {0}", &[text]));
+    let practice = Practice { page, learner, library, patterns, knowledge };
     html! {
         <div class="practice" data-testid="practice">
             { match summary {
-                _ if state.patterns.is_none() => html! {
+                _ if patterns.is_empty() => html! {
                     <p key="loading" class={if error.is_some() { "callout bad" } else { "hint" }}>
                         { error.unwrap_or_else(|| fill("Loading\u{2026}", &[])) }
                     </p>
@@ -78,8 +82,8 @@ pub(crate) fn describe_next_review(day: u32) -> String {
 }
 
 /// A mark for each of the last seven days, which is filled if the learner practised.
-pub(crate) fn render_week(state: &DrillState) -> Html {
-    let days = state.results.days();
+pub(crate) fn render_week(results: &Results) -> Html {
+    let days = results.days();
     let week = today().saturating_sub(6)..=today();
     let label = fill("Practised on {0} of the last 7 days", &[&days.range(week.clone()).count()]);
     let mark = |day| html! { <span data-outcome={days.contains(&day).then_some("c")} /> };
@@ -105,19 +109,21 @@ impl<'p> Practice<'p> {
         focus: impl Fn(&str) -> Focus<'_> + 'static,
     ) -> Callback<MouseEvent> {
         let page = self.page.clone();
-        let state = Rc::clone(self.state);
+        let learner = Rc::clone(self.learner);
+        let library = Rc::clone(self.library);
         let name = name.to_owned();
         Callback::from(move |_| {
-            let set = state.knowledge(today()).choose_set(focus(&name));
+            let set =
+                learner.drills.knowledge(library.patterns(), today()).choose_set(focus(&name));
             let ids = set.into_iter().map(|it| it.id.clone()).collect();
-            page.send(DrillEvent::BeginSet(DrillSet::new(ids, random_seed(), false)));
+            page.send(LearnerEvent::BeginSet(DrillSet::new(ids, random_seed(), false)));
         })
     }
 
     fn render_start_button(&self) -> Html {
         let set = self.knowledge.choose_set(Focus::Today);
         let minutes: u32 = set.iter().map(|it| u32::from(it.minutes)).sum();
-        let has_practised = self.state.results.days().contains(&today());
+        let has_practised = self.learner.drills.days().contains(&today());
         let text = texts(if has_practised {
             "Another set, {0} minutes"
         } else {
@@ -136,7 +142,7 @@ impl<'p> Practice<'p> {
             self.knowledge.next_review_day().filter(|_| self.knowledge.reviews().is_empty());
         html! {
             <p class="muted practice-days">
-                { render_week(self.state) }
+                { render_week(&self.learner.drills) }
                 { next_day.map(describe_next_review) }
             </p>
         }
@@ -146,7 +152,7 @@ impl<'p> Practice<'p> {
         let set = self.knowledge.choose_set(Focus::Today);
         let reviews = self.knowledge.reviews();
         let due = set.iter().filter(|it| reviews.contains(it)).count();
-        let days = self.state.results.days();
+        let days = self.learner.drills.days();
         let day = days.range(..today()).count() + 1;
         let title = match due {
             _ if days.is_empty() => fill("Practise etcdctl", &[]),
@@ -189,7 +195,7 @@ impl<'p> Practice<'p> {
                         <button
                             data-testid="practice-exam"
                             hidden={!has_content(Category::Exams)}
-                            onclick={self.page.callback(PageRequest::OpenExam(EXAM.into(), None))}
+                            onclick={self.page.callback(LearnerEvent::BeginExam(EXAM.into()))}
                         >
                             { say("Timed exam") }
                         </button>
@@ -302,7 +308,7 @@ impl<'p> Practice<'p> {
             html! { <li><span aria-hidden="true">{ *sign }{ " " }</span>{ say(description) }</li> }
         });
         let repeat = |(id, title): &(String, String)| {
-            let onclick = page.callback(PageRequest::OpenDrill(id.clone()));
+            let onclick = page.callback(LearnerEvent::BeginDrill(id.clone()));
             html! {
                 <li key={id.clone()}>
                     <button class="link-like" {onclick}>{ translate(title) }</button>
@@ -313,11 +319,11 @@ impl<'p> Practice<'p> {
         html! {
             <div class="practice-foot">
                 <ul>{ for legend }</ul>
-                { render_counts(self.state) }
-                <div class="repeat" hidden={self.state.to_repeat.is_empty()}>
+                { render_counts(&self.learner.drills, self.patterns) }
+                <div class="repeat" hidden={self.learner.drills.to_repeat(self.patterns).is_empty()}>
                     <h3>{ say("To repeat") }</h3>
                     <ul data-testid="drill-repeat">
-                        { for self.state.to_repeat.iter().take(REPEATS_MAX).map(repeat) }
+                        { for self.learner.drills.to_repeat(self.patterns).iter().take(REPEATS_MAX).map(repeat) }
                     </ul>
                 </div>
             </div>

@@ -1,19 +1,25 @@
-//! The rules of a running drill. Its goals are checked after every command and once per second of
-//! virtual time. Pure.
+//! The rules of a running drill. Pure.
 
-use super::results::{Outcome, RESULTS_KEY, Results};
-use super::set::{DrillSet, SET_KEY};
 use super::{DrillState, Phase};
-use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
+use crate::activity::event::{ActivityEvent, SessionEvent, Signal};
 use crate::activity::guide::attempt::{is_preparation, was_offered};
+use crate::activity::guide::step::Checks;
+use crate::activity::learner::add_drill_result;
+use crate::activity::learner::drill_results::Outcome;
+use crate::activity::learner::drill_set::{DrillSet, SET_KEY};
+use crate::activity::link::{DrillLink, Link};
+use crate::activity::update::Start;
 use crate::activity::update::{Effect, Input, Update};
+use crate::activity::workbench::Event;
+use crate::activity::workbench::library::{self, downloaded};
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::language::fill;
 use crate::session::HOST;
-use crate::widgets::ByIdentity;
+use crate::session::section::Section;
+use crate::views::Tab;
 use drills::{Pattern, View, handle_request};
 use frame::session::{Moment, RecordedInput, SessionInput};
-use frame::{Action, Drill, DrillPreferences, DrillQuery, Speed, StepEvaluation, ToLab};
+use frame::{Action, Drill, DrillQuery, Speed, StepEvaluation, ToLab};
 use std::rc::Rc;
 
 /// In the tab's storage: the drill that had help or a mistake last, and which.
@@ -36,20 +42,12 @@ pub(crate) enum DrillEvent {
     Look,
     /// Goes on to the next drill, or ends the set.
     Next,
-    /// Enter on an empty prompt after a pass.
-    EmptyLine,
-    BeginSet(DrillSet),
-    /// Reads the tab's set after a reload. The URL's drill, if any, continues it or begins another.
-    RestoreSet(Option<(String, u64)>),
-    /// Downloads the patterns, unless they are there.
-    LoadPatterns,
-    PatternsLoaded(Result<ByIdentity<Vec<Pattern>>, String>),
-    /// Requests the drill with this id, or else one that suits the learner, with this seed.
-    Request(Option<String>, u64),
-    /// An exam's tasks were missed, which makes their drills due.
-    Missed(Vec<String>),
-    /// Its set-up has stalled.
-    Fail(String),
+    /// Ends the drill and its set, and shows the grid of commands.
+    Finish,
+    /// Returns to the activity from which it was opened.
+    Leave,
+    /// The download of the patterns has ended.
+    Listed,
 }
 
 pub(crate) type DrillUpdate<'u> = Update<'u, Rc<DrillState>>;
@@ -64,7 +62,7 @@ impl DrillUpdate<'_> {
     }
 }
 
-pub(crate) fn update(update: &mut DrillUpdate<'_>, event: DrillEvent) {
+fn update(update: &mut DrillUpdate<'_>, event: DrillEvent) {
     match event {
         DrillEvent::Hint => save_help(update, |drill| {
             let has_nudge = drill.pattern.as_ref().is_some_and(|it| !it.nudge.is_empty());
@@ -82,70 +80,76 @@ pub(crate) fn update(update: &mut DrillUpdate<'_>, event: DrillEvent) {
         DrillEvent::Reset => reset(update),
         DrillEvent::Look => count_look(update),
         DrillEvent::Next => go_on(update),
-        DrillEvent::EmptyLine => {
-            let drill = update.drill();
-            if drill.phase == Phase::Passed
-                && update.env.now_ms >= drill.passed_ms + PASS_SHOWN_MS_MIN
-            {
-                go_on(update);
+        DrillEvent::Finish | DrillEvent::Leave => {
+            update.env.stores.remove_own(SET_KEY);
+            let is_finished = matches!(event, DrillEvent::Finish);
+            update.push(if is_finished {
+                Effect::LeaveFor(Section::Commands)
+            } else {
+                Effect::GoBack
+            });
+        }
+        DrillEvent::Listed => choose(update),
+    }
+}
+
+pub(crate) fn handle(update: &mut DrillUpdate<'_>, event: ActivityEvent) {
+    let drill = Rc::clone(update.own);
+    match event {
+        ActivityEvent::Drill(event) => self::update(update, event),
+        ActivityEvent::Session(event) => on_session_event(update, &event),
+        ActivityEvent::Signal(Signal::Start) => {
+            update.push(Effect::Load(library::PATTERNS, DrillEvent::Listed.into()))
+        }
+        ActivityEvent::Signal(Signal::Started { setup_call }) => {
+            update.drill_mut().setup_call = setup_call;
+            show_pattern_view(update);
+        }
+        ActivityEvent::Signal(Signal::Resumed) => {
+            update.drill_mut().checks.pending_call = None;
+            if drill.link.is_in_set {
+                show_pattern_view(update);
             }
         }
-        DrillEvent::BeginSet(mut set) => {
-            set.release.clone_from(&update.drill().release);
-            let Some((id, seed)) = set.upcoming(0) else { return };
-            save_set(update, set);
-            update.push(Effect::OpenDrill(id, seed));
+        ActivityEvent::Signal(Signal::EmptyLine)
+            if update.env.now_ms >= drill.passed_ms + PASS_SHOWN_MS_MIN =>
+        {
+            go_on(update)
         }
-        DrillEvent::RestoreSet(drill) => restore_set(update, drill),
-        DrillEvent::LoadPatterns if update.drill().patterns.is_some() => list_repeats(update),
-        DrillEvent::LoadPatterns => update.push(Effect::LoadDrills),
-        DrillEvent::PatternsLoaded(patterns) => receive_patterns(update, patterns),
-        DrillEvent::Request(id, seed) => request(update, id, seed),
-        DrillEvent::Missed(ids) => {
-            ids.iter().for_each(|id| add_result(update, id, Outcome::Failed))
-        }
-        DrillEvent::Fail(text) => {
-            if update.drill().setup_call != 0 {
+        ActivityEvent::Signal(Signal::ViewOpened) => count_look(update),
+        ActivityEvent::Signal(Signal::Stalled(text)) => {
+            if drill.setup_call.is_some() {
                 update.push(Effect::Input(Input::Interrupt { host: HOST.into() }));
                 update.act(Action::Speed { value: Speed::default() });
             }
             let drill = update.drill_mut();
-            (drill.waiting_request, drill.setup_call, drill.evaluation_call) = (None, 0, 0);
-            drill.phase = Phase::Failed(text);
+            (drill.setup_call, drill.checks, drill.phase) =
+                (None, Checks::default(), Phase::Failed(text));
         }
+        _ => {}
     }
 }
 
-pub(crate) fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEvent) {
+fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEvent) {
     let drill = Rc::clone(update.own);
+    let Some(task) = drill.drill.as_ref().filter(|_| update.state.session.seeking.is_none()) else {
+        return;
+    };
     let is_open = drill.phase == Phase::Open;
     match event {
-        SessionEvent::Ready if drill.resume_target.is_some() => {
-            let id = drill.drill.as_ref().map(|drill| drill.id.clone());
-            request(update, id, update.state.session.params.options.seed);
-        }
-        _ if update.state.session.seeking.is_some() || drill.resume_target.is_some() => {}
-        _ if !drill.has_session => {}
         SessionEvent::SeekFinished => sync_after_seek(update),
-        SessionEvent::Ready if drill.phase == Phase::Preparing => {
+        SessionEvent::Ready if drill.phase == Phase::Preparing && drill.setup_call.is_none() => {
             // The setup runs at full speed, without being shown.
-            let profile = &update.state.session.params.options.profile;
-            let Some(line) = drill.drill.as_ref().map(|it| it.setup_in(profile).into()) else {
-                return;
-            };
+            let line = task.setup_in(&update.state.session.params.options.profile).into();
             update.act(Action::Speed { value: Speed::Max });
             let call = update.next_call();
-            update.drill_mut().setup_call = call;
-            let input = SessionInput::setup(HOST.into(), line);
-            update.send(ToLab::Input { call, input });
+            update.drill_mut().setup_call = Some(call);
+            update.send(ToLab::Input { call, input: SessionInput::setup(HOST.into(), line) });
         }
-        SessionEvent::CommandFinished(call, _) if *call == drill.setup_call && *call != 0 => {
+        SessionEvent::CommandFinished(call, _) if Some(*call) == drill.setup_call => {
             update.act(Action::Speed { value: Speed::default() });
-            let Drill { id, step, .. } = drill.drill.as_deref().cloned().unwrap_or_default();
-            let call = update.next_call();
-            let drill = update.drill_mut();
-            (drill.setup_call, drill.evaluation_call) = (0, call);
-            update.send(ToLab::NamedStep { call, id, step: Box::new(step) });
+            update.drill_mut().setup_call = None;
+            update.begin_checks(task.id.clone(), task.step.clone());
         }
         SessionEvent::Tip if is_open => {
             let solution = drill.drill.as_ref().and_then(|it| it.solution.lines().next_back());
@@ -160,7 +164,7 @@ pub(crate) fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEven
                     .block(*call)
                     .is_some_and(|it| is_preparation(&it.line)) =>
         {
-            request_evaluation(update)
+            update.check_goals()
         }
         SessionEvent::CommandFinished(call, status) if is_open => {
             let may_fail = drill.drill.as_ref().is_some_and(|it| it.topic == TROUBLESHOOTING);
@@ -172,21 +176,17 @@ pub(crate) fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEven
             confirm_mistake(update);
             let drill = update.drill_mut();
             (drill.is_mistake_pending, drill.tries) = (has_failed || is_answer, drill.tries + 1);
-            request_evaluation(update);
+            update.check_goals();
         }
         SessionEvent::ActionFinished(call) if is_open => {
             let is_by_user = update.state.terminal.console.block(*call).is_some();
             update.drill_mut().tries += u32::from(is_by_user);
-            request_evaluation(update);
+            update.check_goals();
         }
-        SessionEvent::Frame(now_us)
-            if is_open
-                && drill.evaluation_call == 0
-                && *now_us >= drill.evaluated_us + EVALUATION_INTERVAL_US =>
-        {
-            request_evaluation(update)
+        SessionEvent::Frame(_) if is_open && drill.checks.is_due(&update.state.session.frame) => {
+            update.check_goals()
         }
-        SessionEvent::Evaluation(call, evaluation) if *call == drill.evaluation_call => {
+        SessionEvent::Evaluation(call, evaluation) if Some(*call) == drill.checks.pending_call => {
             match evaluation {
                 Ok(evaluation) => apply_evaluation(update, evaluation),
                 Err(text) => update.drill_mut().phase = Phase::Failed(text.clone()),
@@ -199,7 +199,7 @@ pub(crate) fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEven
 /// Opening a view can answer a look-up, unless the pattern shows one anyway.
 pub(crate) fn count_look(update: &mut DrillUpdate<'_>) {
     let drill = update.drill();
-    if !drill.open || drill.pattern.as_ref().is_none_or(|it| it.view != View::None) {
+    if drill.pattern.as_ref().is_none_or(|it| it.view != View::None) {
         return;
     }
     if drill.phase == Phase::Passed {
@@ -211,107 +211,110 @@ pub(crate) fn count_look(update: &mut DrillUpdate<'_>) {
     }
 }
 
-fn save_set(update: &mut DrillUpdate<'_>, set: DrillSet) {
-    update.env.stores.write_own(SET_KEY, &set.to_text());
-    update.drill_mut().set = Some(set);
-}
-
-fn restore_set(update: &mut DrillUpdate<'_>, drill: Option<(String, u64)>) {
-    let stored = update.env.stores.read_own(SET_KEY).and_then(|text| DrillSet::parse(&text));
-    let set = stored.filter(|set| set.upcoming(0) == drill).or_else(|| {
-        let (id, seed) = drill?;
-        let mut set = DrillSet::new(vec![id], seed, false);
-        set.release.clone_from(&update.state.session.params.options.profile);
-        Some(set)
-    });
-    if let Some(set) = set {
-        update.drill_mut().release.clone_from(&set.release);
-        save_set(update, set);
-    }
+/// Opens the tab of the drill's pattern, and closes any other, which could show the answer.
+fn show_pattern_view(update: &mut DrillUpdate<'_>) {
+    let Some(pattern) = &update.drill().pattern else { return };
+    update.state.reduce(Event::Tab(match pattern.view {
+        View::Keys => Some(Tab::Keys),
+        View::Members => Some(Tab::Members),
+        _ => None,
+    }));
 }
 
 fn go_on(update: &mut DrillUpdate<'_>) {
     let Some(mut set) = update.drill().set.clone() else {
-        return update.push(Effect::StartNextDrill);
+        let link = DrillLink { id: None, seed: update.env.seed, ..update.drill().link.clone() };
+        return update.open(Link::Drill(link));
     };
     set.at += 1;
-    update.push(match set.upcoming(0) {
-        Some((id, seed)) => Effect::OpenDrill(id, seed),
-        None => Effect::FinishSet,
+    set.store(&update.env.stores);
+    match set.link() {
+        Some(link) => update.open(link),
+        None if set.is_review => {
+            update.env.stores.remove_own(SET_KEY);
+            update.push(Effect::LeaveFor(Section::Lessons));
+        }
+        None => {
+            update.learner_mut().finished_set = Some(set);
+            update.push(Effect::LeaveFor(Section::Commands));
+        }
+    }
+}
+
+/// The stored set if it is at this drill, or else a new one of only this drill.
+fn find_set(update: &DrillUpdate<'_>, release: &str) -> Option<DrillSet> {
+    let link = &update.drill().link;
+    let id = link.id.clone().filter(|_| link.is_in_set)?;
+    let stored = DrillSet::load(&update.env.stores);
+    stored.filter(|set| set.upcoming(0) == Some((id.clone(), link.seed))).or_else(|| {
+        let mut set = DrillSet::new(vec![id], link.seed, false);
+        set.release = release.into();
+        set.store(&update.env.stores);
+        Some(set)
+    })
+}
+
+/// The release in which a drill runs.
+fn release_for<'r>(id: &str, patterns: &'r [Pattern], wanted: &'r str) -> &'r str {
+    patterns.iter().find(|it| it.id == id).map_or(wanted, |it| it.choose_release(wanted))
+}
+
+/// Finds the drill that the link names, or else one that suits the learner, and starts it.
+fn choose(update: &mut DrillUpdate<'_>) {
+    let page = update.state.page.clone();
+    let is_recorded = update.state.session.is_opening;
+    let recorded_release = update.state.session.params.options.profile.clone();
+    let set = find_set(update, &page.drill_release);
+    let release = set.as_ref().map_or(page.drill_release, |it| it.release.clone());
+
+    let patterns = downloaded(&page.library.patterns);
+    let patterns = patterns.map_err(|text| fill("The drills could not be loaded: {0}", &[&text]));
+    let chosen = patterns.and_then(|patterns| {
+        let DrillLink { id, seed, topic, .. } = update.drill().link.clone();
+        let wish = page.learner.drills.preferences();
+        let query = match (id, topic) {
+            (Some(id), _) => {
+                let wanted = if is_recorded { &recorded_release } else { &release };
+                DrillQuery::Named { profile: release_for(&id, patterns, wanted).into(), id, seed }
+            }
+            (None, Some(topic)) => DrillQuery::NextOfTopic { wish, seed, topic },
+            (None, None) => DrillQuery::NextAfterLessons {
+                wish,
+                seed,
+                lessons: page.learner.progress.started_lessons(),
+            },
+        };
+        match handle_request(patterns, &query).map(|reply| reply.drill) {
+            Ok(Some(drill)) => Ok(drill),
+            _ if is_recorded => Err(fill("This drill no longer exists.", &[])),
+            Ok(None) => Err(fill("This site has no such drills.", &[])),
+            Err(text) => Err(text),
+        }
     });
-    save_set(update, set);
-}
 
-fn receive_patterns(
-    update: &mut DrillUpdate<'_>,
-    patterns: Result<ByIdentity<Vec<Pattern>>, String>,
-) {
-    let waiting = update.drill_mut().waiting_request.take();
-    match patterns {
-        Ok(patterns) => {
-            update.drill_mut().patterns = Some(patterns);
-            list_repeats(update);
-            waiting.into_iter().for_each(|(id, seed)| request(update, id, seed));
-        }
-        Err(text) if update.drill().open || update.state.page.library.is_open() => {
-            start(update, Err(fill("The drills could not be loaded: {0}", &[&text])));
-        }
-        Err(_) => {}
-    }
-}
-
-/// Every drill has a release in which it works, so none is excluded.
-fn preferences(drill: &DrillState) -> DrillPreferences {
-    DrillPreferences { results: drill.results.for_choice(), ..DrillPreferences::default() }
-}
-
-fn list_repeats(update: &mut DrillUpdate<'_>) {
-    let drill = update.drill_mut();
-    let Some(patterns) = &drill.patterns else { return };
-    let reply = handle_request(patterns, &DrillQuery::Repeat { wish: preferences(drill) });
-    drill.to_repeat = reply.unwrap_or_default().repeat;
-}
-
-fn request(update: &mut DrillUpdate<'_>, id: Option<String>, seed: u64) {
-    let profile = update.state.session.params.options.profile.clone();
-    let lessons = update.env.learner.progress.started_lessons();
-    let drill = update.drill_mut();
-    let Some(patterns) = drill.patterns.clone() else {
-        drill.waiting_request = Some((id, seed));
-        return update.push(Effect::LoadDrills);
-    };
-    if drill.release.is_empty() {
-        drill.release = profile;
-    }
-
-    let wish = preferences(drill);
-    let query = match (id, drill.topic.clone()) {
-        (Some(id), _) => DrillQuery::Named { profile: drill.release_for(&id).into(), id, seed },
-        (None, Some(topic)) => DrillQuery::NextOfTopic { wish, seed, topic },
-        (None, None) => DrillQuery::NextAfterLessons { wish, seed, lessons },
-    };
-    let chosen = handle_request(&patterns, &query)
-        .and_then(|reply| reply.drill.ok_or_else(|| fill("This site has no such drills.", &[])));
-    let is_resuming = drill.resume_target.is_some();
-    start(
-        update,
-        chosen.map_err(
-            |text| if is_resuming { fill("This drill no longer exists.", &[]) } else { text },
-        ),
-    );
-}
-
-fn start(update: &mut DrillUpdate<'_>, drill: Result<Drill, String>) {
     let state = update.drill_mut();
-    let target = state.resume_target.take();
-    match (drill, target) {
-        (Ok(drill), None) => update.push(Effect::StartDrill(Box::new(drill))),
-        (Ok(drill), Some(_)) => *state = state.with_drill_and_pattern(drill),
-        (Err(text), None) => state.phase = Phase::Failed(text),
-        // The recorded cluster still opens.
-        (Err(text), Some(_)) => (state.drill, state.phase) = (None, Phase::Failed(text)),
+    (state.set, state.release) = (set, release);
+    match chosen {
+        Ok(drill) => *state = state.beginning(drill, page.library.patterns()),
+        Err(text) => state.phase = Phase::Failed(text),
     }
-    target.into_iter().for_each(|target| update.push(Effect::Seek(target)));
+    // Without its drill, the recorded cluster still opens, and otherwise an empty one.
+    update.push(match (is_recorded, update.drill().drill.as_deref()) {
+        (true, _) => Effect::Replay(None),
+        (false, Some(drill)) => Effect::Start(cluster_for(update, drill)),
+        (false, None) => Effect::Start(Start::default()),
+    });
+    update.push(Effect::FocusConsole);
+}
+
+fn cluster_for(update: &DrillUpdate<'_>, drill: &Drill) -> Start {
+    let release =
+        release_for(&drill.id, update.state.page.library.patterns(), &update.drill().release);
+    Start {
+        options: drill.session_options(release),
+        opening: None,
+        setup: drill.setup_in(release).into(),
+    }
 }
 
 fn reset(update: &mut DrillUpdate<'_>) {
@@ -320,20 +323,16 @@ fn reset(update: &mut DrillUpdate<'_>) {
     let begins = |input: &RecordedInput| matches!(input.what, SessionInput::StepBegins { .. });
     let index = branches.log().inputs.iter().position(begins);
     let start = index.and_then(|index| branches.log().moment_before(index as u32));
-    let Some(start) = start.filter(|_| update.state.session.fatal.is_none()) else {
-        return update.push(Effect::StartDrill(Box::new(drill)));
-    };
-    update.push(Effect::Fork(branches.current, Moment { inputs: start.inputs + 1, ..start }));
+    update.push(match start.filter(|_| update.state.session.fatal.is_none()) {
+        Some(start) => Effect::Fork(branches.current, Moment { inputs: start.inputs + 1, ..start }),
+        None => Effect::Start(cluster_for(update, &drill)),
+    });
     update.push(Effect::FocusConsole);
-    let state = update.drill_mut();
-    *state = state.with_drill_and_pattern(drill);
+    *update.own = Rc::new(update.drill().beginning(drill, update.state.page.library.patterns()));
 }
 
 /// Checks the goals at the moment that a seek has reached.
 fn sync_after_seek(update: &mut DrillUpdate<'_>) {
-    if update.drill().drill.is_none() {
-        return;
-    }
     match update.state.session.branches.current_step().map(|(_, is_passed)| is_passed) {
         Some(is_passed) => {
             open_task(update);
@@ -342,7 +341,7 @@ fn sync_after_seek(update: &mut DrillUpdate<'_>) {
             drill.tries = tries;
             drill.phase = if is_passed { Phase::Passed } else { Phase::Open };
             drill.is_recorded |= is_passed;
-            request_evaluation(update);
+            update.check_goals();
         }
         // A recording that ends during the set-up starts again.
         None if update.drill().phase == Phase::Preparing => reset(update),
@@ -355,11 +354,15 @@ fn open_task(update: &mut DrillUpdate<'_>) {
     restore_help(update);
     let drill = update.drill();
     let Some(set) = drill.set.as_ref().filter(|_| drill.phase == Phase::Preparing) else { return };
-    let next =
-        set.upcoming(1).and_then(|(id, seed)| Some(drill.find_pattern(&id)?.instantiate(seed)));
+    let mut patterns = update.state.page.library.patterns().iter();
+    let next = set
+        .upcoming(1)
+        .and_then(|(id, seed)| Some(patterns.find(|it| it.id == id)?.instantiate(seed)));
 
     update.push(Effect::RestoreFocus("#console-input".into()));
-    next.into_iter().for_each(|next| update.push(Effect::PrepareDrill(Box::new(next))));
+    if let Some(next) = next {
+        update.push(Effect::Prepare(cluster_for(update, &next)));
+    }
 }
 
 /// A tip that offers a line which solves the drill counts as a hint.
@@ -375,15 +378,6 @@ fn confirm_mistake(update: &mut DrillUpdate<'_>) {
     }
 }
 
-fn request_evaluation(update: &mut DrillUpdate<'_>) {
-    // The user may have rewound into the set-up.
-    if update.state.session.branches.current_step().is_some() {
-        let call = update.next_call();
-        update.drill_mut().evaluation_call = call;
-        update.send(ToLab::EvaluateStep { call });
-    }
-}
-
 fn apply_evaluation(update: &mut DrillUpdate<'_>, evaluation: &StepEvaluation) {
     if update.drill().phase == Phase::Preparing {
         open_task(update);
@@ -394,10 +388,10 @@ fn apply_evaluation(update: &mut DrillUpdate<'_>, evaluation: &StepEvaluation) {
     {
         count_tip(update, &line);
     }
-    let now_us = update.state.session.frame.time_us;
+    let checks = Checks::answered(&update.state.session.frame);
     let now_ms = update.env.now_ms;
     let drill = update.drill_mut();
-    (drill.evaluation_call, drill.evaluated_us) = (0, now_us);
+    drill.checks = checks;
     drill.goals.clone_from(&evaluation.goals);
     let task = drill.pattern.as_ref().zip(drill.drill.as_ref());
     drill.feedback = task.and_then(|(pattern, it)| pattern.feedback(it.seed, evaluation));
@@ -424,22 +418,14 @@ fn record_outcome(update: &mut DrillUpdate<'_>, outcome: Outcome) {
     let Some(drill) = update.drill().drill.clone().filter(|_| !update.drill().is_recorded) else {
         return;
     };
-    add_result(update, &drill.id, outcome);
+    add_drill_result(update, &drill.id, outcome);
     save_help(update, |drill| drill.is_recorded = true);
 
     if let Some(mut set) = update.drill().set.clone() {
         set.drills.get_mut(set.at).into_iter().for_each(|it| it.1 = Some(outcome));
-        save_set(update, set);
+        set.store(&update.env.stores);
+        update.drill_mut().set = Some(set);
     }
-}
-
-fn add_result(update: &mut DrillUpdate<'_>, id: &str, outcome: Outcome) {
-    // Another tab may have stored results meanwhile.
-    let mut results = Results::load(&update.env.stores);
-    results.add(update.env.today, id, outcome);
-    update.store(RESULTS_KEY, &results.to_text());
-    update.drill_mut().results = results;
-    list_repeats(update);
 }
 
 fn help_name(state: &DrillState) -> String {

@@ -1,12 +1,15 @@
 //! The drill panel: the task, its goals and its buttons. It takes the lesson pane's place.
 
-use super::results::Outcome;
-use super::set::DrillSet;
 use super::update::DrillEvent;
 use super::{DrillState, Phase};
 use crate::activity::guide::answer::AnswerField;
 use crate::activity::guide::setup::{SetupProgress, render_progress_bar};
-use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::handle::ActivityHandle;
+use crate::activity::learner::Learner;
+use crate::activity::learner::drill_results::Outcome;
+use crate::activity::learner::drill_results::Results;
+use crate::activity::learner::drill_set::DrillSet;
+use crate::activity::workbench::library::Library;
 use crate::browser::dom::keep_focus;
 use crate::browser::language::{current_code, fill, say, translate};
 use crate::browser::today;
@@ -25,6 +28,8 @@ use yew::prelude::*;
 pub(crate) struct Props {
     pub(crate) page: ActivityHandle,
     pub(crate) drill: Rc<DrillState>,
+    pub(crate) learner: Rc<Learner>,
+    pub(crate) library: Rc<Library>,
     pub(crate) setup: Option<SetupProgress>,
     /// A section covers the panes.
     pub(crate) is_covered: bool,
@@ -47,17 +52,7 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
         _ => (drill_state.tries > 0).then_some(".goal-box"),
     };
     let scroller = use_reveal(newest, [usize::from(drill_state.shows_hint), 0, 0]);
-    // The first screen and the learner's home offer the review, which is chosen from the patterns.
-    use_effect_with(drill_state.results.days().is_empty(), {
-        let page = page.clone();
-        move |is_new| {
-            if !is_new {
-                page.send(DrillEvent::LoadPatterns);
-            }
-        }
-    });
-    let is_shown = drill_state.open && !props.is_covered;
-
+    let is_shown = !props.is_covered;
     let is_running = matches!(drill_state.phase, Phase::Open | Phase::Passed);
     let running = drill_state
         .drill
@@ -125,7 +120,7 @@ fn render_header(props: &Props) -> Html {
             { render_if(set.is_none() && !props.has_stage, || {
                 render_item("drill-look", say("Show the cluster"), page.callback(DrillEvent::Look))
             }) }
-            { render_item("drill-leave", say("Leave the drill"), page.callback(PageRequest::LeaveDrill)) }
+            { render_item("drill-leave", say("Leave the drill"), page.callback(DrillEvent::Leave)) }
         </>
     };
     html! {
@@ -135,11 +130,13 @@ fn render_header(props: &Props) -> Html {
                     say("Practice"),
                     "borderless back",
                     "drill-practice",
-                    PageRequest::OpenPracticePage,
+                    DrillEvent::Finish,
                 ) }
                 { match set {
                     Some(set) => render_set_progress(set),
-                    None => render_if(drill_state.phase == Phase::Passed, || render_counts(drill_state)),
+                    None => render_if(drill_state.phase == Phase::Passed, || {
+                        render_counts(&props.learner.drills, props.library.patterns())
+                    }),
                 } }
                 { render_menu("guide-menu", say("More"), say("More options"), items) }
             </div>
@@ -147,9 +144,8 @@ fn render_header(props: &Props) -> Html {
     }
 }
 
-pub(super) fn render_counts(drill_state: &DrillState) -> Html {
-    let results = &drill_state.results;
-    let repeat = drill_state.to_repeat.len();
+pub(super) fn render_counts(results: &Results, patterns: &[Pattern]) -> Html {
+    let repeat = results.to_repeat(patterns).len();
     let text = texts(match repeat {
         0 => "today {0} \u{b7} streak {1}",
         _ => "today {0} \u{b7} streak {1} \u{b7} to repeat {2}",

@@ -2,4 +2,6 @@
 
 pub(crate) mod answer;
 pub(crate) mod attempt;
+pub(crate) mod review;
 pub(crate) mod setup;
+pub(crate) mod step;

@@ -3,9 +3,12 @@
 //! The assignment stays active across pages and tabs until the learner leaves it, so its code is
 //! kept in the browser's storage and not in the URL.
 
+use super::Learner;
+use super::exam_store::{AssignedPlace, AttemptPlace};
 use super::progress::StepOutcome;
 use super::{Coursework, exam_store};
-use crate::activity::update::{Effect, Update};
+use crate::activity::link::Link;
+use crate::activity::update::Update;
 use crate::browser::storage::Stores;
 use crate::widgets::ByIdentity;
 use classroom::{Answer, Assignment, Item, Outcome, Work};
@@ -22,7 +25,6 @@ pub(crate) struct ClassroomState {
     pub(crate) active: Option<ByIdentity<ActiveAssignment>>,
     /// The [`Item::name`] of each item that must be done without help.
     pub(crate) unaided: Rc<[String]>,
-    pub(crate) presenter_window: Option<ByIdentity<web_sys::Window>>,
 }
 
 impl ClassroomState {
@@ -32,6 +34,27 @@ impl ClassroomState {
             Some(active) => format!("{name}@{}", active.learner),
             None => name.into(),
         }
+    }
+}
+
+impl Learner {
+    /// Whether the exam that was opened last is the assigned one.
+    pub(crate) fn has_assigned_attempt(&self) -> bool {
+        let both = self.classroom.active.as_ref().zip(self.exam.attempt.as_ref());
+        both.is_some_and(|(active, it)| active.assigns_exam(&it.exam, it.seed))
+    }
+
+    /// Where the learner's attempt at an exam is stored.
+    pub(crate) fn attempt_place<'a>(
+        &self,
+        stores: &Stores,
+        exam: &'a Exam,
+        seed: u64,
+    ) -> AttemptPlace<'a> {
+        let active = self.classroom.active.as_ref().filter(|it| it.assigns_exam(&exam.id, seed));
+        let assigned =
+            active.map(|it| AssignedPlace { key: it.exam_key(), limit_s: it.work.limit_s });
+        AttemptPlace { stores: stores.clone(), exam, seed, assigned }
     }
 }
 
@@ -145,6 +168,16 @@ impl ActiveAssignment {
         self.assignment.exam() == Some(exam) && self.assignment.seed == seed
     }
 
+    /// The link that opens an item.
+    pub(crate) fn link(&self, item: &Item) -> Link {
+        match item.clone() {
+            Item::Lesson(id) => Link::lesson(id),
+            Item::Incident(id) => Link::incident(id, self.assignment.seed),
+            Item::Exam(id) => Link::exam(id, self.assignment.seed),
+            Item::Puzzle(id) => Link::Puzzle(id),
+        }
+    }
+
     pub(crate) fn attempt(&self, exam: &Exam) -> Attempt {
         self.attempt.clone().unwrap_or_default().with_tasks_of(&exam.drawn(self.assignment.seed))
     }
@@ -168,33 +201,25 @@ pub(crate) enum AssignmentEvent {
     Name(String),
     HandIn,
     Reopen,
-    /// The clock of the assigned exam: its limit in seconds, its start and its end.
-    ExamClock(u32, Option<u64>, Option<u64>),
 }
 
-pub(crate) fn set_active(
-    update: &mut Update<'_, impl Coursework>,
-    active: Option<ActiveAssignment>,
-) {
+pub(crate) fn set_active<A>(update: &mut Update<'_, A>, active: Option<ActiveAssignment>) {
     if let Some(active) = &active {
         update.env.stores.tab.write(&learner_key(&active.assignment), &active.learner.to_string());
     }
     let unaided = active.iter().filter(|it| !it.assignment.allows_hints);
-    let classroom = &mut update.own.learner_mut().classroom;
+    let classroom = &mut update.learner_mut().classroom;
     classroom.unaided = unaided.flat_map(|it| &it.assignment.items).map(Item::name).collect();
     classroom.active = active.map(|active| ByIdentity(Rc::new(active)));
 }
 
-pub(crate) fn change_work(
-    update: &mut Update<'_, impl Coursework>,
-    change: impl FnOnce(&mut Work),
-) {
-    let Some(active) = &update.own.learner().classroom.active else { return };
+pub(crate) fn change_work<A>(update: &mut Update<'_, A>, change: impl FnOnce(&mut Work)) {
+    let Some(active) = &update.learner().classroom.active else { return };
     // Another tab may have changed the work.
     let mut active = ActiveAssignment::load(&update.env.stores, &active.assignment, active.learner);
     change(&mut active.work);
     if !active.store(&update.env.stores) {
-        update.push(Effect::WarnAboutWorkInTab);
+        update.warn_about_work_in_tab();
     }
     set_active(update, Some(active));
 }
@@ -223,7 +248,7 @@ pub(crate) fn record_assigned_choice(update: &mut Update<'_, impl Coursework>, a
 
 /// Records that the learner asks for a hint or the solution. Returns false if that is not allowed.
 pub(crate) fn request_help(update: &mut Update<'_, impl Coursework>) -> bool {
-    let is_allowed = update.own.may_help();
+    let is_allowed = update.own.may_help(update.learner());
     if is_allowed {
         record_work(update, |work, item, step, now_ms| work.record_help(item, step, now_ms));
     }
@@ -235,7 +260,7 @@ pub(crate) fn record_work(
     update: &mut Update<'_, impl Coursework>,
     change: impl FnOnce(&mut Work, usize, &str, u64),
 ) {
-    let Some((at, step)) = update.own.assigned_step() else { return };
+    let Some((at, step)) = update.own.assigned_step(update.learner()) else { return };
     let now_ms = update.env.now_ms;
     change_work(update, |work| change(work, at, &step, now_ms));
 }

@@ -2,18 +2,159 @@
 //! of an assignment. Pure.
 
 pub(crate) mod assignment;
+pub(crate) mod drill_results;
+pub(crate) mod drill_set;
 pub(crate) mod exam_store;
+pub(crate) mod joining;
+pub(crate) mod next;
 pub(crate) mod progress;
+pub(crate) mod progress_file;
+pub(crate) mod review;
 
+use super::handle::PageRequest;
+use super::link::{DrillLink, Link};
 use super::update::Update;
+use super::update::{Effect, Environment};
+use super::workbench::library;
+use crate::browser::storage::Stores;
+use crate::session::section::Section;
+use crate::widgets::ByIdentity;
 use assignment::ClassroomState;
+use drill_results::{Outcome, RESULTS_KEY, Results};
+use drill_set::{DrillSet, SET_KEY};
+use next::Course;
+use practice::{Attempt, TaskAttempt};
 use progress::{PROGRESS_KEY, Progress};
+use progress::{PUZZLE_STEP, StepOutcome, puzzle_name};
+use std::rc::Rc;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Learner {
     pub(crate) progress: Progress,
     pub(crate) retention: StorageRetention,
     pub(crate) classroom: ClassroomState,
+    pub(crate) exam: Candidate,
+    pub(crate) drills: Results,
+    /// The set of drills that has just ended, for its summary.
+    pub(crate) finished_set: Option<DrillSet>,
+}
+
+/// What lasts from one task of an exam to the next. Comparing by identity keeps that code out of the
+/// first download.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Candidate {
+    /// The stored attempt at the exam that was shown last.
+    pub(crate) attempt: Option<ByIdentity<Attempt>>,
+    /// The lesson id of the task that was reset last, and its work before that.
+    pub(crate) before_reset: Option<ByIdentity<(String, TaskAttempt)>>,
+    /// The recording that was replayed last, until its replay has been observed.
+    pub(crate) replayed: Option<Rc<str>>,
+    /// The attempt has been handed in, and its missed tasks have yet to make their drills due.
+    pub(crate) owes_drills: bool,
+}
+
+/// What the learner can do outside any activity.
+#[derive(Clone)]
+pub(crate) enum LearnerEvent {
+    /// Reads what only the second module can: the set that has just ended, and a running exam.
+    Restore,
+    ChoosePath(String),
+    DismissWelcome,
+    /// Opens the next lesson, or all lessons if none is left.
+    Continue,
+    /// These open an activity with new details.
+    BeginExam(String),
+    BeginDrill(String),
+    BeginSeries(Option<String>),
+    BeginSet(DrillSet),
+    /// An exercise with this id that needs no session has been solved.
+    Solved(&'static str, StepOutcome),
+    /// The text of a progress file.
+    Import(String),
+}
+
+impl Learner {
+    pub(crate) fn load(stores: &Stores, retention: StorageRetention) -> Learner {
+        let progress = Progress::load(stores).unwrap_or_default();
+        Learner { progress, retention, drills: Results::load(stores), ..Learner::default() }
+    }
+
+    /// Drops the summary of a finished set.
+    pub(crate) fn forget_finished_set(&mut self, stores: &Stores) {
+        if self.finished_set.take().is_some() {
+            stores.remove_own(SET_KEY);
+        }
+    }
+}
+
+pub(crate) fn update(update: &mut Update<'_, ()>, event: LearnerEvent) {
+    let Environment { stores, seed, now_ms, .. } = update.env;
+    match event {
+        LearnerEvent::Restore => {
+            let is_practising = update.state.page.library.section == Some(Section::Commands);
+            let running = exam_store::latest(stores, &|it| !it.is_over(*now_ms));
+            let learner = update.learner_mut();
+            learner.finished_set =
+                DrillSet::load(stores).filter(|it| is_practising && it.is_finished());
+            learner.exam.attempt = running.map(|it| ByIdentity(Rc::new(it)));
+            load_patterns(update);
+        }
+        LearnerEvent::ChoosePath(id) => save_progress(update, |it| it.path = Some(id)),
+        LearnerEvent::DismissWelcome => save_progress(update, |it| it.is_welcome_dismissed = true),
+        LearnerEvent::Continue => continue_learning(update),
+        LearnerEvent::BeginExam(id) => update.open(Link::exam(id, practice::drawing_seed(*seed))),
+        LearnerEvent::BeginDrill(id) => update.open(Link::drill(Some(id), *seed)),
+        LearnerEvent::BeginSeries(topic) => {
+            update.open(Link::Drill(DrillLink { topic, seed: *seed, ..DrillLink::default() }))
+        }
+        LearnerEvent::BeginSet(mut set) => {
+            set.release.clone_from(&update.state.page.drill_release);
+            if let Some(link) = set.link() {
+                set.store(stores);
+                update.learner_mut().finished_set = None;
+                update.open(link);
+            }
+        }
+        LearnerEvent::Solved(id, outcome) => {
+            save_progress(update, |it| it.complete_step(&puzzle_name(id), PUZZLE_STEP, outcome))
+        }
+        LearnerEvent::Import(text) => progress_file::import(update, &text),
+    }
+}
+
+fn continue_learning(update: &mut Update<'_, ()>) {
+    let page = update.state.page.clone();
+    let missing = [
+        (library::CONTENTS, page.library.contents.is_none()),
+        (library::INDEX, page.library.index.is_none()),
+    ];
+    if let Some((resource, _)) = missing.into_iter().find(|it| it.1) {
+        return update.push(Effect::Load(resource, LearnerEvent::Continue.into()));
+    }
+
+    let Some((course, card)) = Course::of(&page).and_then(|it| Some((it, it.next()?))) else {
+        return update.push(Effect::Request(PageRequest::OpenSection(Section::Lessons)));
+    };
+    if let Some(path) = course.path().filter(|path| path.lessons.contains(&card.id)) {
+        save_progress(update, |it| it.path = Some(path.id.clone()));
+    }
+    update.open(Link::lesson(&card.id));
+}
+
+pub(crate) fn add_drill_result<A>(update: &mut Update<'_, A>, id: &str, outcome: Outcome) {
+    // Another tab may have stored results meanwhile.
+    let mut results = Results::load(&update.env.stores);
+    results.add(update.env.today, id, outcome);
+    update.store(RESULTS_KEY, &results.to_text());
+    update.learner_mut().drills = results;
+    load_patterns(update);
+}
+
+/// The review is chosen from the patterns, once there are results.
+fn load_patterns<A>(update: &mut Update<'_, A>) {
+    if update.learner().drills != Results::default() {
+        update.push(Effect::Request(PageRequest::Load(library::PATTERNS)));
+    }
 }
 
 /// How long the browser keeps this page's stored data.
@@ -26,35 +167,23 @@ pub(crate) enum StorageRetention {
     Unavailable,
 }
 
-/// An activity whose work is recorded, and can be assigned.
+/// An activity whose work can be assigned.
 pub(crate) trait Coursework {
-    fn learner(&self) -> &Learner;
-
-    fn learner_mut(&mut self) -> &mut Learner;
-
     /// The index of the assigned item that is open, and the id of its step. An exam has no steps.
-    fn assigned_step(&self) -> Option<(usize, String)>;
+    fn assigned_step(&self, learner: &Learner) -> Option<(usize, String)>;
 
-    fn may_help(&self) -> bool;
-
-    /// The lesson and the step to return to.
-    fn place(&self) -> Option<(String, String)>;
+    fn may_help(&self, learner: &Learner) -> bool;
 }
 
-/// Changes the progress, and stores it with the learner's place.
-pub(crate) fn save_progress(
-    update: &mut Update<'_, impl Coursework>,
-    change: impl FnOnce(&mut Progress),
-) {
+pub(crate) fn save_progress<A>(update: &mut Update<'_, A>, change: impl FnOnce(&mut Progress)) {
     let stored = Progress::load(&update.env.stores);
-    let place = update.own.place();
-    let progress = &mut update.own.learner_mut().progress;
+    let progress = &mut update.learner_mut().progress;
     // Another tab may have stored progress meanwhile.
-    stored.into_iter().for_each(|stored| progress.catch_up(stored));
-    change(progress);
-    if let Some(place) = place {
-        progress.move_to(place);
+    if let Some(stored) = stored {
+        progress.catch_up(stored);
     }
+    change(progress);
+
     let text = progress.to_text();
     update.store(PROGRESS_KEY, &text);
 }

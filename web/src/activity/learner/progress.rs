@@ -38,6 +38,8 @@ impl Attempt {
 }
 
 pub(crate) const PROGRESS_KEY: &str = "etcd-lab.lessons";
+/// The id of a puzzle's only step, in the progress and in a class's results.
+pub(crate) const PUZZLE_STEP: &str = "solve";
 const DEFAULT_PATH: &str = "kubernetes";
 /// The path of progress that names none, which older versions stored.
 const FORMER_DEFAULT_PATH: &str = "basics";
@@ -310,6 +312,11 @@ impl Progress {
         }
         Some(())
     }
+}
+
+/// A puzzle's name among the lessons of the progress.
+pub(crate) fn puzzle_name(id: &str) -> String {
+    format!("puzzle.{id}")
 }
 
 /// `None` if the text lacks the header of the format.

@@ -1,6 +1,6 @@
 //! A lesson as an assignment's item. Pure.
 
-use super::LearningState;
+use super::LessonState;
 use super::update::LessonUpdate;
 use crate::activity::learner::assignment::{INCIDENT_STEP, record_assigned_choice, record_work};
 use crate::activity::learner::progress::StepOutcome;
@@ -8,32 +8,47 @@ use crate::activity::learner::{Coursework, Learner};
 use classroom::{Answer, Item, Outcome, QuestionRef};
 use std::rc::Rc;
 
-impl LearningState {
-    /// Whether hints and solutions may be shown for the open lesson, whatever its seed.
-    pub(crate) fn allows_help(&self) -> bool {
-        let id = self.lesson.as_ref().map_or("", |lesson| &lesson.id);
+/// What the learner's assignment means for a lesson.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Terms {
+    /// The index of the assigned item.
+    item: Option<usize>,
+    /// It holds for an incident or an exam whatever its seed.
+    is_unaided: bool,
+    /// The name under which the attempts at its steps are stored.
+    pub(crate) attempt_key: String,
+}
+
+impl Terms {
+    pub(crate) fn of(id: &str, learner: &Learner) -> Terms {
+        let classroom = &learner.classroom;
         let names_it = |name: &String| {
             id.strip_prefix(name.as_str()).is_some_and(|it| it.is_empty() || it.starts_with('.'))
         };
-        !self.learner.classroom.unaided.iter().any(names_it)
+        let item = classroom.active.as_ref().and_then(|it| it.item_index(id));
+        Terms {
+            item,
+            is_unaided: classroom.unaided.iter().any(names_it),
+            attempt_key: classroom.attempt_key(id, item.is_some()),
+        }
+    }
+}
+
+impl LessonState {
+    /// Whether hints and solutions may be shown.
+    pub(crate) fn allows_help(&self) -> bool {
+        !self.terms.is_unaided
     }
 
     /// The index of the assigned item that is open.
     pub(crate) fn assigned_item(&self) -> Option<usize> {
-        self.learner.classroom.active.as_ref()?.item_index(&self.lesson.as_ref()?.id)
-    }
-
-    /// Whether the exam that was opened last is the assigned one.
-    pub(crate) fn has_assigned_attempt(&self) -> bool {
-        let both = self.learner.classroom.active.as_ref().zip(self.exam.attempt.as_ref());
-        both.is_some_and(|(active, it)| active.assigns_exam(&it.exam, it.seed))
+        self.terms.item
     }
 
     /// How a step of the open lesson was done. In an assignment, earlier progress does not show.
-    pub(crate) fn step_outcome(&self, step: &str) -> Option<StepOutcome> {
-        let Some((active, item)) = self.learner.classroom.active.as_ref().zip(self.assigned_item())
-        else {
-            return self.learner.progress.step_outcome(&self.lesson.as_ref()?.id, step);
+    pub(crate) fn step_outcome(&self, step: &str, learner: &Learner) -> Option<StepOutcome> {
+        let Some((active, item)) = learner.classroom.active.as_ref().zip(self.terms.item) else {
+            return learner.progress.step_outcome(&self.link.lesson, step);
         };
         match active.work.outcome(item, step) {
             Outcome::NotDone | Outcome::NeverOpened | Outcome::Wrong => None,
@@ -44,18 +59,10 @@ impl LearningState {
     }
 }
 
-impl Coursework for Rc<LearningState> {
-    fn learner(&self) -> &Learner {
-        &self.learner
-    }
-
-    fn learner_mut(&mut self) -> &mut Learner {
-        Rc::make_mut(self).edit_learner()
-    }
-
-    fn assigned_step(&self) -> Option<(usize, String)> {
+impl Coursework for Rc<LessonState> {
+    fn assigned_step(&self, learner: &Learner) -> Option<(usize, String)> {
         let at = self.assigned_item()?;
-        let step = match self.learner.classroom.active.as_ref()?.assignment.items[at] {
+        let step = match learner.classroom.active.as_ref()?.assignment.items.get(at)? {
             Item::Lesson(_) => self.current_step().map_or("end", |it| &it.id),
             Item::Incident(_) => INCIDENT_STEP,
             Item::Puzzle(_) | Item::Exam(_) => return None,
@@ -63,12 +70,8 @@ impl Coursework for Rc<LearningState> {
         Some((at, step.into()))
     }
 
-    fn may_help(&self) -> bool {
+    fn may_help(&self, _: &Learner) -> bool {
         self.allows_help()
-    }
-
-    fn place(&self) -> Option<(String, String)> {
-        self.lesson_and_step()
     }
 }
 

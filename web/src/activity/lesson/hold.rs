@@ -12,7 +12,7 @@ use frame::{Action, CTRL_C, CTRL_D, LessonStep, ToLab};
 const COMMAND_MS: u64 = 60;
 
 fn is_holding(update: &LessonUpdate<'_>) -> bool {
-    update.learning().open && update.run().is_holding
+    update.run().is_holding
 }
 
 pub(super) fn set(update: &mut LessonUpdate<'_>, is_holding: bool) {

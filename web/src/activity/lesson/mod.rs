@@ -8,10 +8,10 @@ mod comparison;
 pub(crate) mod exam;
 mod hold;
 pub(crate) mod incident;
+pub(crate) mod open;
 pub(crate) mod play;
 mod player;
 pub(crate) mod rewind;
-pub(crate) mod scenario;
 pub(crate) mod screen;
 pub(crate) mod sequence;
 pub(crate) mod slides;
@@ -21,21 +21,22 @@ pub(crate) mod view;
 
 use super::guide::attempt::is_preparation;
 use super::guide::setup::SetupProgress;
+pub(crate) use super::guide::step::Phase;
+use super::guide::step::{Checks, HasStep};
 use super::learner::Learner;
 use super::learner::progress::StepOutcome;
 use crate::browser::language::fill;
 use crate::session::branches::{Branch, SeekTarget};
+use crate::session::params::LessonLink;
 use crate::session::params::is_scenario;
 use crate::widgets::ByIdentity;
+use assigned::Terms;
 use comparison::{Standing, compare};
 use draw::library::Category;
 use exam::ExamState;
-use frame::{
-    CardText, GoalView, HighlightTarget, Lesson, LessonCard, LessonIndex, LessonStep, Value,
-};
+use frame::{CardText, GoalView, HighlightTarget, Lesson, LessonCard, LessonStep, Value};
 pub(crate) use player::{ConsoleStatus, Player};
 use practice::{Condition, Experiment, Guidance};
-use scenario::Practice;
 use sequence::Watching;
 use std::rc::Rc;
 
@@ -43,21 +44,20 @@ use std::rc::Rc;
 const GOALS_DUE_US: u64 = 8_000_000;
 
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct LearningState {
-    /// The lesson owns the shown session, or is being fetched.
-    pub(crate) open: bool,
-    pub(crate) index: IndexState,
+pub(crate) struct LessonState {
+    /// What was asked for. Once an exam's task has loaded, it names that task.
+    pub(crate) link: LessonLink,
+    /// `None` until it has loaded.
     pub(crate) lesson: Option<Rc<Lesson>>,
-    /// The guidance of the lessons that were fetched.
-    pub(crate) guidance: Vec<ByIdentity<LessonGuidance>>,
+    /// For each step.
+    pub(crate) guidance: Option<ByIdentity<Vec<Guidance>>>,
+    /// The page's language when the lesson was fetched.
+    pub(crate) language: String,
+    /// It is made to be presented.
+    pub(crate) is_demonstration: bool,
+    pub(crate) terms: Terms,
     /// The index of an earlier step that is shown for reading, while the run stays where it is.
     pub(crate) reading: Option<usize>,
-    /// Id of a lesson that is being fetched.
-    pub(crate) loading_id: Option<String>,
-    /// The error if a lesson could not be loaded.
-    pub(crate) load_error: Option<String>,
-    /// What loading a progress file has reported.
-    pub(crate) import_result: Option<Result<String, String>>,
     pub(crate) run: Run,
     /// The "show me" run, shown in place of `run` on a temporary branch.
     pub(crate) demo_run: Option<Run>,
@@ -69,32 +69,13 @@ pub(crate) struct LearningState {
     pub(crate) has_returned: bool,
     /// The chosen quiz answers, by question.
     pub(crate) answers: Vec<Option<u8>>,
-    pub(crate) learner: Rc<Learner>,
-    pub(crate) practice: Practice,
+
     pub(crate) exam: ExamState,
-}
-
-#[derive(Debug)]
-pub(crate) struct LessonGuidance {
-    id: String,
-    language: String,
-    steps: Vec<Guidance>,
-}
-
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) enum IndexState {
-    #[default]
-    NotLoaded,
-    Loading,
-    Failed(String),
-    Loaded(Rc<LessonIndex>),
 }
 
 /// A lesson in a session.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Run {
-    /// Number of the session.
-    pub(crate) session: u64,
     /// The index of the step. The quiz and debrief follow the last one.
     pub(crate) step_index: usize,
     pub(crate) phase: Phase,
@@ -149,32 +130,42 @@ pub(crate) struct Run {
     player: Player,
     /// The simulation is sped up while steps are played invisibly.
     is_fast: bool,
-    /// The id of the pending goal check; 0 for none.
-    evaluation_call: u64,
-    evaluated_us: u64,
+    checks: Checks,
     /// The time at which the last played line finished; 0 until then.
     played_us: u64,
 }
 
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) enum Phase {
-    /// The session is starting, or earlier steps are being played.
-    #[default]
-    Preparing,
-    Open,
-    Passed,
-    Failed(String),
+impl HasStep for Rc<LessonState> {
+    fn checks(&mut self) -> &mut Checks {
+        &mut Rc::make_mut(self).active_run_mut().checks
+    }
 }
 
-impl LearningState {
-    /// The lesson, unless its session is suspended.
-    pub(crate) fn shown_lesson(&self) -> Option<&Rc<Lesson>> {
-        self.lesson.as_ref().filter(|_| self.open)
+impl LessonState {
+    pub(crate) fn new(link: LessonLink) -> LessonState {
+        LessonState { link, ..LessonState::default() }
     }
 
-    /// Whether the page shows the temporary branch of "Show me".
-    pub(crate) fn is_showing_solution(&self) -> bool {
-        self.open && self.demo_run.is_some()
+    /// Whether a link leads to this run: to the same attempt, and to no step that lies ahead.
+    pub(crate) fn continues(&self, link: &LessonLink, learner: &Learner) -> bool {
+        let Some(lesson) = self.lesson.as_ref().filter(|_| self.is_named_by(&link.lesson)) else {
+            return self.lesson.is_none() && self.link == *link;
+        };
+        let step = link.step.as_deref().filter(|id| !id.is_empty());
+        let at = step.map_or(Some(0), |id| rewind::step_index(lesson, id));
+        self.terms.attempt_key == Terms::of(&lesson.id, learner).attempt_key
+            && at.is_some_and(|at| at <= self.run_to_render().step_index)
+    }
+
+    /// An exam's id names each of its tasks.
+    pub(crate) fn is_named_by(&self, id: &str) -> bool {
+        self.link.lesson.strip_prefix(id).is_some_and(|it| it.is_empty() || it.starts_with('.'))
+    }
+
+    /// The link to the step that is open, or that is being read.
+    pub(crate) fn shown_link(&self) -> LessonLink {
+        let place = self.reading.map_or_else(|| self.lesson_and_step(), |at| self.place_at(at));
+        place.map_or(self.link.clone(), |(lesson, step)| LessonLink { lesson, step: Some(step) })
     }
 
     /// The run that is on the page.
@@ -198,10 +189,10 @@ impl LearningState {
     }
 
     /// The step that is being read, as a passed run.
-    pub(crate) fn run_to_read(&self) -> Option<Run> {
+    pub(crate) fn run_to_read(&self, learner: &Learner) -> Option<Run> {
         let step_index = self.reading?;
         let step = self.lesson.as_ref()?.steps.get(step_index)?;
-        let attempt = self.learner.progress.attempt(&self.attempt_key(), &step.id);
+        let attempt = learner.progress.attempt(&self.terms.attempt_key, &step.id);
         Some(Run {
             step_index,
             phase: Phase::Passed,
@@ -214,10 +205,10 @@ impl LearningState {
         })
     }
 
-    pub(crate) fn is_exam_running(&self) -> bool {
-        let attempt = self.exam.attempt.as_ref().filter(|it| it.started_ms.is_some());
-        let is_running = attempt.is_some_and(|it| it.ended_ms.is_none() || self.exam.is_grading);
-        is_running && self.open && self.category() == draw::library::Category::Exams
+    pub(crate) fn is_exam_running(&self, learner: &Learner) -> bool {
+        let attempt = learner.exam.attempt.as_ref().filter(|it| it.started_ms.is_some());
+        self.exam.task.is_some()
+            && attempt.is_some_and(|it| it.ended_ms.is_none() || self.is_grading())
     }
 
     /// The experiment of a passed step whose prediction cannot be marked yet.
@@ -233,24 +224,18 @@ impl LearningState {
         run.phase == Phase::Passed && is_due && self.pending_experiment(run).is_none()
     }
 
-    /// The name under which the attempts at the open lesson's steps are stored.
-    pub(crate) fn attempt_key(&self) -> String {
-        let id = self.lesson.as_ref().map_or("", |lesson| &lesson.id);
-        self.learner.classroom.attempt_key(id, self.assigned_item().is_some())
-    }
-
     /// Moves the active run to a step.
-    fn go_to_step(&mut self, step_index: usize) {
+    fn go_to_step(&mut self, step_index: usize, learner: &Learner) {
         self.reading = None;
         self.active_run_mut().go_to_step(step_index);
-        self.restore_attempt();
+        self.restore_attempt(learner);
         self.find_next_command();
     }
 
     /// Brings back the learner's hints and bet, which neither a reload nor Reset step takes away.
-    fn restore_attempt(&mut self) {
+    fn restore_attempt(&mut self, learner: &Learner) {
         let Some(step) = self.current_step().filter(|_| self.demo_run.is_none()) else { return };
-        let attempt = self.learner.progress.attempt(&self.attempt_key(), &step.id);
+        let attempt = learner.progress.attempt(&self.terms.attempt_key, &step.id);
         let allows_help = self.allows_help();
         let run = &mut self.run;
         if allows_help {
@@ -267,7 +252,7 @@ impl LearningState {
 
     /// The key filter of the open step.
     pub(crate) fn key_prefix(&self) -> Option<String> {
-        let step = self.current_step().filter(|_| self.open)?;
+        let step = self.current_step()?;
         highlighted_prefix(&step.highlights).map(Into::into)
     }
 
@@ -282,10 +267,9 @@ impl LearningState {
     /// The progress of the set-up, if one is running. Its first stage starts the cluster, and each
     /// further stage plays one earlier step. `is_ready` is true once the session runs.
     pub(crate) fn setup_progress(&self, is_ready: bool) -> Option<SetupProgress> {
-        if self.is_loading() {
+        let Some(lesson) = &self.lesson else {
             return Some(SetupProgress { stage: 1, stages: 1, done: 0, total: 1 });
-        }
-        let lesson = self.lesson.as_ref()?;
+        };
         let run = self.active_run();
         let is_starting =
             run.phase == Phase::Preparing && (run.is_fast || run.is_playing_script() || !is_ready);
@@ -303,12 +287,6 @@ impl LearningState {
         Some(SetupProgress { stage: stage + 1, stages: units.len(), done, total })
     }
 
-    /// Whether another lesson is being fetched, as opposed to a translation of the open one.
-    pub(crate) fn is_loading(&self) -> bool {
-        let open = self.lesson.as_ref().map(|lesson| &lesson.id);
-        self.loading_id.is_some() && self.loading_id.as_ref() != open
-    }
-
     pub(crate) fn active_run_mut(&mut self) -> &mut Run {
         self.demo_run.as_mut().unwrap_or(&mut self.run)
     }
@@ -318,20 +296,8 @@ impl LearningState {
         self.lesson.as_ref()?.steps.get(self.active_run().step_index)
     }
 
-    /// Keeps a fetched lesson's guidance until the lesson is opened.
-    pub(crate) fn add_guidance(&mut self, lesson: &Lesson, steps: Vec<Guidance>) {
-        let id = lesson.id.clone();
-        let language = lesson.language.clone();
-        self.guidance.retain(|known| known.id != id || known.language != language);
-        self.guidance.push(ByIdentity(Rc::new(LessonGuidance { id, language, steps })));
-    }
-
     pub(crate) fn guidance(&self, run: &Run) -> Option<&Guidance> {
-        let lesson = self.lesson.as_ref()?;
-        let mut all = self.guidance.iter();
-        all.find(|it| it.id == lesson.id && it.language == lesson.language)?
-            .steps
-            .get(run.step_index)
+        self.guidance.as_ref()?.get(run.step_index)
     }
 
     /// The question that is answered after a step.
@@ -357,7 +323,7 @@ impl LearningState {
 
     /// Whether an ordinary lesson says what to do, so that the stage makes no suggestions.
     pub(crate) fn is_guiding(&self) -> bool {
-        self.open && self.category() == draw::library::Category::Lessons
+        self.category() == draw::library::Category::Lessons
     }
 
     /// Whether the open step's prediction is still waiting for the learner's bet.
@@ -386,7 +352,7 @@ impl LearningState {
             _ if run.tries() == 0 || self.is_in_dead_end() => false,
             _ if !self.is_guiding() => true,
             Standing::OnTheWay(_) => false,
-            Standing::Waiting => run.evaluated_us > run.attempted_us + GOALS_DUE_US,
+            Standing::Waiting => run.checks.checked_us > run.attempted_us + GOALS_DUE_US,
             Standing::Doubtful => true,
         }
     }
@@ -404,7 +370,7 @@ impl LearningState {
 
     /// Whether the open lesson is an ordinary one, an incident or an exam's task.
     pub(crate) fn category(&self) -> draw::library::Category {
-        library_category(self.lesson.as_ref().map(|lesson| lesson.id.as_str()))
+        library_category(&self.link.lesson)
     }
 
     pub(crate) fn is_quiz_answered(&self) -> bool {
@@ -414,7 +380,7 @@ impl LearningState {
     /// Whether the open lesson is at its quiz and summary.
     pub(crate) fn is_at_end(&self) -> bool {
         let is_lesson = self.category() == draw::library::Category::Lessons;
-        is_lesson && self.shown_lesson().is_some() && self.current_step().is_none()
+        is_lesson && self.lesson.is_some() && self.current_step().is_none()
     }
 
     /// Whether a presenter has an answer or the summary left to reveal. Only the learner answers an
@@ -423,36 +389,13 @@ impl LearningState {
         if self.is_quiz_answered() { !self.run.is_revealed } else { self.assigned_item().is_none() }
     }
 
-    pub(crate) fn edit_learner(&mut self) -> &mut Learner {
-        Rc::make_mut(&mut self.learner)
-    }
-
-    pub(crate) fn loaded_index(&self) -> Option<&Rc<LessonIndex>> {
-        if let IndexState::Loaded(index) = &self.index { Some(index) } else { None }
-    }
-
-    /// The index, which is empty if its download has failed.
-    pub(crate) fn known_index(&self) -> Option<Rc<LessonIndex>> {
-        let has_failed = matches!(self.index, IndexState::Failed(_));
-        self.loaded_index().cloned().or_else(|| has_failed.then(Rc::default))
-    }
-
-    pub(crate) fn cards(&self) -> &[LessonCard] {
-        self.loaded_index().map_or(&[], |index| &index.lessons)
-    }
-
     /// The learner's lesson and step, as a link names them.
     pub(crate) fn lesson_and_step(&self) -> Option<(String, String)> {
         self.place_at(self.run.step_index.max(self.run.target))
     }
 
-    /// Like [`LearningState::lesson_and_step`], but with the step that is being read.
-    pub(crate) fn shown_place(&self) -> Option<(String, String)> {
-        self.reading.map_or_else(|| self.lesson_and_step(), |step| self.place_at(step))
-    }
-
     fn place_at(&self, step_index: usize) -> Option<(String, String)> {
-        let lesson = self.shown_lesson()?;
+        let lesson = self.lesson.as_ref()?;
         if is_scenario(&lesson.id) {
             return Some((lesson.id.clone(), String::new()));
         }
@@ -460,35 +403,22 @@ impl LearningState {
         Some((lesson.id.clone(), step.into()))
     }
 
-    /// Makes a lesson the open one, before its session starts.
-    pub(crate) fn load(&mut self, lesson: Lesson) {
-        (self.answers, self.loading_id) = (vec![None; lesson.quiz.len()], None);
-        (self.lesson, self.has_returned) = (Some(Rc::new(lesson)), false);
-    }
-
     /// Begins a run that leads to `target`. A recorded session is already there.
-    pub(crate) fn begin_run(&mut self, session: u64, target: usize, is_recorded: bool) {
+    pub(crate) fn begin_run(&mut self, target: usize, is_recorded: bool, learner: &Learner) {
         let step_index = if is_recorded { target } else { 0 };
-        self.run = Run { step_index, is_recorded, ..Run::new(session, target, false) };
+        self.run = Run { step_index, is_recorded, ..Run::new(target, false) };
         (self.demo_run, self.return_target, self.spare_branch, self.reading) = Default::default();
         if self.lesson.as_ref().is_some_and(|lesson| target == lesson.steps.len()) {
-            let key = self.attempt_key();
+            let key = &self.terms.attempt_key;
             self.answers =
-                (0..self.answers.len()).map(|at| self.learner.progress.answer(&key, at)).collect();
+                (0..self.answers.len()).map(|at| learner.progress.answer(key, at)).collect();
         }
-    }
-
-    pub(crate) fn leave(&mut self) {
-        (self.open, self.reading) = (false, None);
-        (self.lesson, self.demo_run, self.loading_id, self.load_error) = (None, None, None, None);
-        (self.run, self.return_target, self.spare_branch) = Default::default();
-        self.edit_learner().progress.last_position = None;
     }
 }
 
 impl Run {
-    fn new(session: u64, target: usize, shows_solution: bool) -> Run {
-        Run { session, target, shows_solution, is_helped: shows_solution, ..Run::default() }
+    fn new(target: usize, shows_solution: bool) -> Run {
+        Run { target, shows_solution, is_helped: shows_solution, ..Run::default() }
     }
 
     /// Whether lines are being entered automatically, so the user should not type.
@@ -528,11 +458,10 @@ impl Run {
 
     /// Moves to a step and resets the per-step state.
     fn go_to_step(&mut self, step_index: usize) {
-        let Run { session, target, shows_solution, is_fast, commands_when_ready, .. } = *self;
+        let Run { target, shows_solution, is_fast, commands_when_ready, .. } = *self;
         // An incident's debrief still needs the figures of its step.
         let observed = Rc::clone(&self.observed);
         *self = Run {
-            session,
             target,
             shows_solution,
             is_fast,
@@ -601,8 +530,8 @@ pub(crate) fn localised_card_text<'c>(
 }
 
 /// The part of the library that lists a lesson or a scenario.
-pub(crate) fn library_category(id: Option<&str>) -> Category {
-    match id.and_then(|id| id.split_once('.')) {
+pub(crate) fn library_category(id: &str) -> Category {
+    match id.split_once('.') {
         Some(("incident", _)) => Category::Incidents,
         Some(_) => Category::Exams,
         None => Category::Lessons,
@@ -635,9 +564,8 @@ mod tests {
         let step = LessonStep { solution: vec!["ls".into()], ..LessonStep::default() };
         let lesson = Some(Rc::new(Lesson { steps: vec![step; 3], ..Lesson::default() }));
         let progress = |step_index, phase, is_ready| {
-            let run = Run { step_index, phase, is_fast: is_ready, ..Run::new(1, 2, false) };
-            let learning =
-                LearningState { lesson: lesson.clone(), run, ..LearningState::default() };
+            let run = Run { step_index, phase, is_fast: is_ready, ..Run::new(2, false) };
+            let learning = LessonState { lesson: lesson.clone(), run, ..LessonState::default() };
             learning.setup_progress(is_ready).map(|it| (it.stage, it.stages, it.done, it.total))
         };
         assert_eq!(progress(0, Phase::Preparing, false), Some((1, 3, 0, 6)));
@@ -664,9 +592,8 @@ mod tests {
         let step = |id: &str| LessonStep { id: id.into(), ..LessonStep::default() };
         let steps = vec![step("a"), step("b")];
         let lesson = Lesson { id: "v1".into(), steps, ..Lesson::default() };
-        let mut learning =
-            LearningState { open: true, lesson: Some(Rc::new(lesson)), ..LearningState::default() };
-        let place = |learning: &LearningState| learning.lesson_and_step().map(|(_, step)| step);
+        let mut learning = LessonState { lesson: Some(Rc::new(lesson)), ..LessonState::default() };
+        let place = |learning: &LessonState| learning.lesson_and_step().map(|(_, step)| step);
         assert_eq!(place(&learning).as_deref(), Some("a"));
         learning.demo_run = Some(Run { step_index: 1, ..Run::default() });
         assert_eq!(place(&learning).as_deref(), Some("a"));
@@ -674,7 +601,5 @@ mod tests {
         learning.demo_run = None;
         learning.run.step_index = 2;
         assert_eq!(place(&learning).as_deref(), Some("end"));
-        learning.leave();
-        assert_eq!(learning.lesson_and_step(), None);
     }
 }

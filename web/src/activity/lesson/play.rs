@@ -1,24 +1,25 @@
 //! Plays solutions and checks the goals of steps. Pure.
 //!
-//! Goals are checked after every command and once per second of virtual time, as in drills. To
-//! start in the middle (after a link to a step, a reset or "show me"), the solutions of the earlier
+//! To start in the middle (after a link to a step, a reset or "show me"), the solutions of the earlier
 //! steps run invisibly and fast, each until its goals are met. The learner's accidental changes
 //! therefore do not carry over. The same happens if a skipped step's solution fails because of
 //! earlier changes.
 
+use super::exam;
 use super::hold::solution_lines;
 use super::rewind::{
     END_STEP_ID, restart_at, restart_step, step_index, sync_after_seek, sync_step_with_log,
 };
 use super::sequence::Watching;
+use super::update::save_progress;
 use super::update::{
     LessonEvent, LessonUpdate, count_tip, record_outcome, save_answers, save_attempt,
 };
 use super::{ConsoleStatus, Phase, Player, hold, missing_step_notice, sequence, timed};
-use crate::activity::event::{EVALUATION_INTERVAL_US, SessionEvent};
+use crate::activity::event::SessionEvent;
+use crate::activity::guide::step::Checks;
 use crate::activity::learner::assignment::start_assignment_clock;
 use crate::activity::learner::progress::Attempt;
-use crate::activity::learner::save_progress;
 use crate::activity::update::{Effect, Input};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
@@ -46,14 +47,16 @@ const SETTLE_COMMAND: &str = "sleep 1";
 pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEvent) {
     let learning = Rc::clone(update.own);
     let run = learning.active_run();
-    let is_shown = learning.lesson.is_some() && run.session == update.env.session;
+
     // Replies from before a seek describe another moment.
-    if !is_shown || matches!(run.phase, Phase::Failed(_)) || update.state.session.seeking.is_some()
+    if learning.lesson.is_none()
+        || matches!(run.phase, Phase::Failed(_))
+        || update.state.session.seeking.is_some()
     {
         return;
     }
     // A timed step is over when its time is, even if its goals are met earlier.
-    let can_evaluate = run.evaluation_call == 0
+    let can_evaluate = run.checks.pending_call.is_none()
         && !run.is_playing_script()
         && !timed::awaits_command(update)
         && (run.phase == Phase::Open || learning.pending_experiment(run).is_some());
@@ -62,7 +65,7 @@ pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEve
         SessionEvent::Ready => play_setup(update),
         _ if run.is_recorded => {}
         SessionEvent::SeekFinished => sync_after_seek(update),
-        SessionEvent::InputRecorded => update.push(Effect::RecordExamTask(None)),
+        SessionEvent::InputRecorded => exam::update::record_task(update, None),
         SessionEvent::Tip if run.phase == Phase::Open => {
             let last = learning.current_step().and_then(|step| step.solution.last());
             last.into_iter().for_each(|line| count_tip(update, line));
@@ -92,10 +95,7 @@ pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEve
                 advance_player(update);
             }
             super::slides::on_frame(update);
-            // The simulation may have paused at the very moment that a goal is about.
-            let pause_us = if update.state.session.frame.held { 1 } else { EVALUATION_INTERVAL_US };
-            let is_due = *now_us >= run.evaluated_us + pause_us;
-            if can_evaluate && is_due && update.run().evaluation_call == 0 {
+            if can_evaluate && update.run().checks.is_due(&update.state.session.frame) {
                 request_evaluation(update);
             }
             // A skipped step's solution may fail because of earlier changes.
@@ -106,7 +106,7 @@ pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEve
                 speed_up(update);
             }
         }
-        SessionEvent::Evaluation(call, evaluation) if *call == run.evaluation_call => {
+        SessionEvent::Evaluation(call, evaluation) if Some(*call) == run.checks.pending_call => {
             match evaluation {
                 Ok(evaluation) => apply_evaluation(update, evaluation),
                 Err(text) => fail(update, text.clone()),
@@ -133,7 +133,7 @@ fn resume_recorded(update: &mut LessonUpdate<'_>) {
         return restart_at(update, target);
     }
     if let Some(step) = update.learning().current_step() {
-        update.push(Effect::Highlight(opening_highlights(step)));
+        update.state.show_highlights(&opening_highlights(step));
     }
     hold::restore(update);
 }
@@ -186,17 +186,13 @@ pub(super) fn advance_player(update: &mut LessonUpdate<'_>) {
         Some(line) if run.player.is_quiet => enter_player_line(update, line, true),
         Some(line) => {
             run.player.mark_scheduled();
-            let due = LessonEvent::PlayerLineDue(
-                update.env.session,
-                update.state.session.seek_count,
-                line,
-            );
-            update.push(Effect::After(LINE_DELAY_MS, due));
+            let due = LessonEvent::PlayerLineDue(update.state.session.seek_count, line);
+            update.push(Effect::After(LINE_DELAY_MS, due.into()));
         }
         None if was_playing && run.player.is_done() => {
             run.played_us = status.now_us.max(1);
             match run.phase {
-                _ if run.evaluation_call != 0 => {}
+                _ if run.checks.pending_call.is_some() => {}
                 // The lesson's setup has finished.
                 Phase::Preparing => begin_step(update, 0),
                 Phase::Open => request_evaluation(update),
@@ -220,7 +216,10 @@ pub(super) fn enter_player_line(update: &mut LessonUpdate<'_>, line: String, is_
             call = update.next_call();
             update.send(ToLab::Input { call, input: SessionInput::setup(host, line) });
         }
-        _ => return update.push(Effect::EnterPlayerLine(line)),
+        _ => {
+            return update
+                .push(Effect::EnterLine(line, |it| LessonEvent::PlayerLineEntered(it).into()));
+        }
     }
     mark_line_entered(update, call);
 }
@@ -254,18 +253,19 @@ pub(super) fn show_step(update: &mut LessonUpdate<'_>, at: usize, id: Option<Str
     update.state.reduce(Event::StepChanged);
     // The previous step may have paused the simulation, which would block all commands.
     timed::prepare_step(update, at);
-    let call = update.next_call();
-    update.learning_mut().go_to_step(at);
-    update.run_mut().evaluation_call = call;
+    let learner = Rc::clone(&update.state.page.learner);
+    update.learning_mut().go_to_step(at, &learner);
     match (update.learning().current_step().map(|step| step.step.clone()), id) {
-        (Some(step), Some(id)) => update.send(ToLab::NamedStep { call, id, step: step.into() }),
-        (Some(_), None) => update.send(ToLab::EvaluateStep { call }),
+        (Some(step), Some(id)) => update.begin_checks(id, step),
+        (Some(_), None) => update.check_goals(),
         (None, id) => {
             if let Some(id) = id {
-                update.send(ToLab::Input { call, input: SessionInput::StepBegins { id } });
+                update.send(ToLab::Input {
+                    call: update.next_call(),
+                    input: SessionInput::StepBegins { id },
+                });
             }
-            let run = update.run_mut();
-            (run.evaluation_call, run.phase) = (0, Phase::Open);
+            update.run_mut().phase = Phase::Open;
             restore_speed(update);
             // During a set-up the end was already shown, and the learner may have left its pane.
             if update.run().target < at && !update.state.page.library.is_open() {
@@ -282,8 +282,8 @@ pub(super) fn show_step(update: &mut LessonUpdate<'_>, at: usize, id: Option<Str
 
 /// Stops the lesson with an error, until the learner resets the step.
 pub(super) fn fail(update: &mut LessonUpdate<'_>, text: String) {
-    if update.learning().is_loading() {
-        return update.push(Effect::AbandonLessonLoad(text));
+    if update.learning().lesson.is_none() {
+        return super::open::abandon(update, text);
     }
     if update.run().is_playing() {
         update.push(Effect::Input(Input::Interrupt { host: HOST.into() }));
@@ -296,34 +296,27 @@ pub(super) fn fail(update: &mut LessonUpdate<'_>, text: String) {
 /// Continues after the lesson's session was suspended, during which it missed all messages.
 pub(super) fn resume(update: &mut LessonUpdate<'_>) {
     let run = update.run();
-    if update.learning().lesson.is_none() || run.session != update.env.session {
-        return;
-    }
+
     if run.phase == Phase::Preparing || run.step_index < run.target || run.is_playing() {
         return restart_step(update);
     }
     restore_speed(update);
-    update.run_mut().evaluation_call = 0;
+    update.run_mut().checks.pending_call = None;
 }
 
 fn request_evaluation(update: &mut LessonUpdate<'_>) {
-    // The user may have rewound into the set-up, or the lesson is over.
-    if update.state.session.branches.current_step().is_some()
-        && update.learning().current_step().is_some()
-    {
-        let call = update.next_call();
-        update.run_mut().evaluation_call = call;
-        update.send(ToLab::EvaluateStep { call });
+    if update.learning().current_step().is_some() {
+        update.check_goals();
     }
 }
 
 fn apply_evaluation(update: &mut LessonUpdate<'_>, evaluation: &StepEvaluation) {
-    let now_us = update.state.session.frame.time_us;
+    let checks = Checks::answered(&update.state.session.frame);
     // An exam grades the final state, so its tasks are never passed while they are open.
     let is_exam = update.learning().category() == Category::Exams;
     let run = update.run_mut();
     let was_marked = run.has_result();
-    (run.evaluation_call, run.evaluated_us) = (0, now_us);
+    run.checks = checks;
     run.observed = Rc::new(evaluation.saves.clone());
     // A check may hold only for a moment, so its result stays.
     run.evidence = Experiment::evidence(&evaluation.saves).map(Rc::from).or(run.evidence.take());
@@ -345,7 +338,7 @@ fn apply_evaluation(update: &mut LessonUpdate<'_>, evaluation: &StepEvaluation) 
     } else if was_awaited {
         sequence::on_result(update);
     }
-    update.push(Effect::RecordExamTask(Some(evaluation.goals.clone())));
+    exam::update::record_task(update, Some(&evaluation.goals));
 }
 
 /// Called once a step is set up. Hands over to the learner or plays the solution.
@@ -361,7 +354,7 @@ fn on_step_ready(update: &mut LessonUpdate<'_>) {
         start_assignment_clock(update);
         restore_speed(update);
         update.push(Effect::RestoreFocus("[data-testid=lesson-title]".into()));
-        update.push(Effect::Highlight(opening_highlights(&step)));
+        update.state.show_highlights(&opening_highlights(&step));
         // A small screen shows only one pane, and the solution runs in the terminal.
         if shows_solution && !update.state.page.library.is_open() {
             update.state.reduce(Event::Show(Pane::Console));

@@ -18,7 +18,7 @@ use crate::activity::workbench::terminal::TerminalEvent;
 use crate::activity::workbench::{Event, Workbench};
 use crate::session::branches::{Branch, BranchEvent, SeekTarget};
 use frame::session::{Moment, RecordedInput, SessionInput};
-use frame::{CTRL_C, CTRL_D, Lesson, Micros, ToLab};
+use frame::{CTRL_C, CTRL_D, Lesson, Micros};
 use std::rc::Rc;
 
 /// The id under which the end of a lesson is recorded, as in its URL.
@@ -102,7 +102,7 @@ fn find_clean_branch(update: &LessonUpdate<'_>, target: usize) -> Option<(usize,
     let state = &update.state;
     let learning = update.learning();
     let branches = &state.session.branches;
-    let is_usable = learning.run.session == update.env.session && state.session.fatal.is_none();
+    let is_usable = state.session.fatal.is_none();
     let lesson =
         learning.lesson.as_ref().filter(|_| is_usable && state.session.seeking.is_none())?;
     let own = branches.all.iter().enumerate().map(|(index, branch)| (Some(index), branch));
@@ -130,11 +130,7 @@ fn branch_for_step(
     update.state.reduce(Event::Branches(BranchEvent::Add(branch)));
     let branch = update.state.session.branches.all.len() - 1;
     update.push(Effect::Seek(SeekTarget { branch, moment, plays: !timed::is_open(update) }));
-    Some(Run {
-        step_index,
-        is_rewinding: true,
-        ..Run::new(update.env.session, target, shows_solution)
-    })
+    Some(Run { step_index, is_rewinding: true, ..Run::new(target, shows_solution) })
 }
 
 pub(super) fn restart_step(update: &mut LessonUpdate<'_>) {
@@ -148,7 +144,7 @@ pub(super) fn restart_at(update: &mut LessonUpdate<'_>, target: usize) {
     update.learning_mut().reading = None;
     match branch_for_step(update, target, false) {
         Some(run) => update.learning_mut().run = run,
-        None => update.push(Effect::StartLesson(target)),
+        None => super::open::start(update, target),
     }
 }
 
@@ -185,7 +181,7 @@ pub(super) fn go_to_previous_slide(update: &mut LessonUpdate<'_>) {
     };
     seek_on_fork(update, moment);
     if !shows_outcome {
-        let run = Run::new(update.env.session, at, false);
+        let run = Run::new(at, false);
         update.learning_mut().run = Run { step_index: at, is_rewinding: true, ..run };
     }
 }
@@ -219,7 +215,7 @@ fn restore_outcome(update: &mut LessonUpdate<'_>, is_other_step: bool) {
     let slide = run.presentation.slide;
     super::slides::show(update, slide);
     if let Some(step) = update.learning().current_step() {
-        update.push(Effect::Highlight(step.highlights.clone()));
+        update.state.show_highlights(&step.highlights.clone());
     }
 }
 
@@ -270,7 +266,7 @@ fn branch_aside(update: &mut LessonUpdate<'_>, step: usize) -> Option<Run> {
 /// Ends "Show me" and returns to the learner's branch.
 pub(super) fn end_solution_demo(update: &mut LessonUpdate<'_>) {
     let learning = update.learning();
-    let back = learning.return_target.filter(|_| learning.run.session == update.env.session);
+    let back = learning.return_target;
     discard_solution_demo(update);
     if let Some(back) = back {
         update.learning_mut().run.is_returning = true;
@@ -282,7 +278,7 @@ pub(super) fn end_solution_demo(update: &mut LessonUpdate<'_>) {
 pub(super) fn adopt_solution_demo(update: &mut LessonUpdate<'_>) {
     let learning = update.learning();
     let has_passed = |run: &Run| run.phase == Phase::Passed && run.step_index >= run.target;
-    if let Some(demo) = learning.demo_run.clone().filter(|run| learning.open && has_passed(run)) {
+    if let Some(demo) = learning.demo_run.clone().filter(|run| has_passed(run)) {
         discard_solution_demo(update);
         update.learning_mut().run = Run { shows_solution: false, is_fast: false, ..demo };
         record_outcome(update, StepOutcome::Skipped);
@@ -343,7 +339,7 @@ pub(super) fn return_to_outcome(update: &mut LessonUpdate<'_>) -> bool {
     true
 }
 
-impl super::LearningState {
+impl super::LessonState {
     /// The index and the time of the first input after the pass that is not one of the solution's.
     pub(crate) fn find_aside_after_outcome(&self, state: &Workbench) -> Option<(usize, Micros)> {
         let step = self.current_step().filter(|_| self.is_presented(state))?;
@@ -387,27 +383,27 @@ pub(super) fn sync_step_with_log(update: &mut LessonUpdate<'_>) {
     let recorded = recorded.and_then(|(id, passed)| Some((step_index(&lesson, id)?, passed)));
     let (at, is_passed) = recorded.unwrap_or_default();
     let is_other = update.run().step_index != at;
-    let call = if recorded.is_some() && at < lesson.steps.len() { update.next_call() } else { 0 };
+    let learner = Rc::clone(&update.state.page.learner);
     let attempts = commands_of_step(update.state.session.branches.applied_inputs());
     let learning = update.learning_mut();
     if is_other {
-        learning.go_to_step(at);
+        learning.go_to_step(at, &learner);
     }
     let run = learning.active_run_mut();
     (run.target, run.player, run.is_skipped) = (at, Player::default(), false);
     run.phase = if is_passed { Phase::Passed } else { Phase::Open };
-    (run.is_explained, run.evaluation_call, run.evaluated_us) = (is_passed, call, 0);
+    (run.is_explained, run.checks) = (is_passed, Default::default());
     run.goals.iter_mut().for_each(|goal| goal.met = is_passed);
     (run.evidence, run.attempts) = (None, attempts.into());
     run.is_played = false;
     // Cutting the power during a walkthrough goes back before the pass, and must not start another.
     let is_over = is_passed || run.watching == Watching::Over;
     run.watching = if is_over { Watching::Over } else { Watching::Ahead };
-    learning.restore_attempt();
+    learning.restore_attempt(&learner);
     learning.find_next_command();
     update.state.session.diagram.walkthrough.take_if(|_| !is_passed);
-    if call != 0 {
-        update.send(ToLab::EvaluateStep { call });
+    if recorded.is_some() && at < lesson.steps.len() {
+        update.check_goals();
     }
     if is_other {
         let prefix = update.learning().key_prefix();

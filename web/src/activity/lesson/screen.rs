@@ -1,15 +1,15 @@
 //! A lesson's screen: the phase of its step, its one layout, and the controls that the step needs. Pure.
 
 use super::sequence::Onward;
-use super::{LearningState, Phase, Run};
-use crate::activity::handle::PageRequest;
+use super::update::LessonEvent;
+use super::{LessonState, Phase, Run};
 use crate::activity::screen::{Controls, Replays, Screen, Stage, Tips};
 use crate::activity::workbench::Workbench;
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::session::replay::leader;
 use crate::session::section::Section;
 use crate::views::{Height, Tab, is_about_raft};
-use draw::library::{Category, is_demonstration};
+use draw::library::Category;
 use draw::texts;
 use frame::{Action, Block, Frame, HighlightTarget, Inline, Lesson, LessonStep, ProcessAction};
 
@@ -196,26 +196,18 @@ fn find_action(command: &str, frame: &Frame) -> Option<Action> {
     on_members.chain([Action::Heal]).find(|action| action.as_command() == command)
 }
 
-impl LearningState {
-    /// Whether the open lesson is made to be presented.
-    pub(crate) fn is_demonstration(&self) -> bool {
-        self.lesson.as_ref().is_some_and(|lesson| {
-            super::timed::is_timed(lesson)
-                || self.cards().iter().any(|it| it.id == lesson.id && is_demonstration(it))
-        })
-    }
-
+impl LessonState {
     /// The section that lists the open lesson, incident or exam.
     pub(crate) fn section(&self) -> Section {
-        if self.is_demonstration() {
+        if self.is_demonstration {
             Section::Demonstrations
         } else {
             Section::listing(self.category())
         }
     }
 
-    pub(crate) fn stage(&self) -> Stage {
-        if self.is_exam_running() { Stage::Nothing } else { Stage::Whole }
+    pub(crate) fn stage(&self, state: &Workbench) -> Stage {
+        if self.is_exam_running(&state.page.learner) { Stage::Nothing } else { Stage::Whole }
     }
 
     pub(crate) fn screen(&self, state: &Workbench) -> Screen {
@@ -223,7 +215,9 @@ impl LearningState {
         let is_calm = !is_presenting;
         let screen = Screen {
             has_guide: true,
-            stage: self.stage(),
+            has_guide_pane: true,
+            is_guiding: self.is_guiding(),
+            stage: self.stage(state),
             layout: Layout::Terminal,
             controls: Controls { is_calm, ..Controls::default() },
             ..Screen::default()
@@ -243,6 +237,9 @@ impl LearningState {
 
         Screen {
             has_result: is_lesson && run.phase == Phase::Passed,
+            is_passed: run.phase == Phase::Passed,
+            ends_pause: self.awaits_bet() || super::timed::is_timed(lesson),
+            spots: self.highlight_tokens(),
             points_at_diagram: is_lesson
                 && step.is_some_and(|step| {
                     step.highlights
@@ -253,7 +250,7 @@ impl LearningState {
             controls: Controls { is_calm, ..self.controls(introduced, is_watching, state) },
             primary: match (step, onward) {
                 (None, Onward::Task) => {
-                    self.is_quiz_answered().then(|| PageRequest::OpenNextLesson.into())
+                    self.is_quiz_answered().then(|| LessonEvent::OpenFollowing.into())
                 }
                 _ => Some(onward.event().into()),
             }
@@ -270,10 +267,9 @@ impl LearningState {
         }
     }
 
-    /// The members and the controls that the step points at, as tokens for the style sheet.
-    pub(crate) fn highlight_tokens(&self) -> Option<String> {
+    fn highlight_tokens(&self) -> Option<String> {
         let run = self.active_run();
-        let step = self.current_step().filter(|_| self.open && run.step_index >= run.target)?;
+        let step = self.current_step().filter(|_| run.step_index >= run.target)?;
         let word = |spot: &HighlightTarget| match spot {
             HighlightTarget::Leader => "leader".into(),
             HighlightTarget::Member(name) => format!("member-{name}"),
@@ -356,7 +352,9 @@ impl LearningState {
         let is_old = state.session.params.options.profile == "3.3";
         let (v2, v3) = match (chooses(current, v2), chooses(current, v3)) {
             // They would be hints.
-            _ if self.is_exam_running() || !self.allows_help() => return Tips::None,
+            _ if self.is_exam_running(&state.page.learner) || !self.allows_help() => {
+                return Tips::None;
+            }
             (false, false) => (is_old || chooses(steps, v2), !is_old || chooses(steps, v3)),
             chosen => chosen,
         };

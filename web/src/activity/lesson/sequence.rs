@@ -8,7 +8,7 @@
 //! in the session's state, and the view only reports the steps and draws the current one.
 
 use super::update::{LessonEvent, LessonUpdate};
-use super::{LearningState, Phase, timed};
+use super::{LessonState, Phase, timed};
 use crate::activity::update::Effect;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::{Event, Workbench};
@@ -72,7 +72,7 @@ pub(crate) enum Watching {
     Over,
 }
 
-impl LearningState {
+impl LessonState {
     pub(crate) fn onward(&self, state: &Workbench) -> Onward {
         let run = self.active_run();
         let walkthrough = state.session.diagram.walkthrough.as_ref();
@@ -84,7 +84,7 @@ impl LearningState {
 
         match run.phase {
             _ if self.reading.is_some() => Onward::Return,
-            Phase::Passed if self.open && run.step_index >= run.target => match () {
+            Phase::Passed if run.step_index >= run.target => match () {
                 () if walkthrough.is_some() => Onward::Advance,
                 () if is_asking => Onward::Close,
                 () if is_due && self.follows(run) => Onward::Follow,
@@ -112,7 +112,7 @@ pub(super) fn on_result(update: &mut LessonUpdate<'_>) {
     let opens_members = has_result && highlights.contains(&HighlightTarget::Membership);
 
     if opens_members {
-        update.push(Effect::Highlight(vec![HighlightTarget::Membership]));
+        update.state.show_highlights(&vec![HighlightTarget::Membership]);
     }
     let run = update.run_mut();
     if has_result {
@@ -122,19 +122,19 @@ pub(super) fn on_result(update: &mut LessonUpdate<'_>) {
 
     if update.onward() == Onward::Watch {
         update.state.reduce(Event::Replay(ReplayEvent::Stop));
-        check_outcome(update, update.env.session, update.run().step_index);
+        check_outcome(update, update.run().step_index);
     }
     keep_focus(update);
 }
 
 /// Opens an explanation that is due.
-pub(super) fn check_outcome(update: &mut LessonUpdate<'_>, session: u64, at: usize) {
+pub(super) fn check_outcome(update: &mut LessonUpdate<'_>, at: usize) {
     let state = &*update.state;
     let run = update.run();
-    if (update.env.session, run.session, run.step_index) != (session, session, at) {
+    if run.step_index != at {
         return;
     }
-    let again = Effect::After(POLL_MS, LessonEvent::CheckOutcome(session, at));
+    let again = Effect::After(POLL_MS, LessonEvent::CheckOutcome(at).into());
 
     // On a small screen it would cover the output before the learner has seen it.
     if update.onward() == Onward::Watch && !state.has_small_screen() {
@@ -193,7 +193,7 @@ pub(super) fn begin_walkthrough(update: &mut LessonUpdate<'_>) {
 
 /// The Inside view's own Follow button begins the same walkthrough.
 pub(crate) fn join_following(update: &mut LessonUpdate<'_>) {
-    if update.learning().open && update.onward() == Onward::Follow {
+    if update.onward() == Onward::Follow {
         begin_walkthrough(update);
     }
 }

@@ -6,7 +6,7 @@
 //! Time stands still once the cluster has settled, until the presenter or a program takes it over.
 
 use super::update::LessonUpdate;
-use super::{LearningState, Phase, Run, timed};
+use super::{LessonState, Phase, Run, timed};
 use crate::activity::workbench::{Event, Workbench};
 use crate::session::replay::ReplayEvent;
 use crate::terminal::console::transcript::{Page, pages};
@@ -76,7 +76,7 @@ pub(crate) fn has_picture(step: &LessonStep) -> bool {
             .any(|it| !matches!(it, HighlightTarget::Console | HighlightTarget::Registry))
 }
 
-impl LearningState {
+impl LessonState {
     /// Whether the open step is shown as slides.
     pub(crate) fn is_presented(&self, state: &Workbench) -> bool {
         state.page.is_presenting && self.is_guiding() && self.lesson.is_some()

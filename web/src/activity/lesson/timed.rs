@@ -4,8 +4,9 @@
 //! same however long the presenter talks. Typing or clicking the script's next command plays it. Any
 //! other input *leaves the script* and lets time run. Reset step returns to it, on a branch.
 
+use super::update::LessonEvent;
 use super::update::LessonUpdate;
-use super::{LearningState, Phase, Player};
+use super::{LessonState, Phase, Player};
 use crate::activity::update::Effect;
 use crate::activity::workbench::Workbench;
 use crate::session::HOST;
@@ -119,7 +120,7 @@ pub(super) fn position(
     entered.map(|input| (input.time_us, input.what.command())).eq(planned).then_some(played)
 }
 
-impl LearningState {
+impl LessonState {
     /// Whether the open lesson is timed or presented, and its step can no longer go as it was written.
     pub(crate) fn has_left_script(&self, state: &Workbench) -> bool {
         let run = self.active_run();
@@ -141,7 +142,7 @@ impl LearningState {
 
     /// `None` unless a timed lesson is open.
     fn is_on_script(&self, state: &Workbench, at: usize) -> Option<bool> {
-        let lesson = self.shown_lesson().filter(|it| is_timed(it))?;
+        let lesson = self.lesson.as_ref().filter(|it| is_timed(it))?;
         let inputs = state.session.branches.applied_inputs();
         Some(position(lesson, inputs, state.session.frame.time_us, at).is_some())
     }
@@ -150,14 +151,14 @@ impl LearningState {
     fn remaining_cues(&self, state: &Workbench) -> Option<Vec<Cue>> {
         let inputs = state.session.branches.applied_inputs();
         let at = self.active_run().step_index;
-        let played = position(self.shown_lesson()?, inputs, state.session.frame.time_us, at)?;
+        let played = position(self.lesson.as_ref()?, inputs, state.session.frame.time_us, at)?;
         Some(cues(self.current_step()?).split_off(played))
     }
 
     /// The script's commands that the user has requested during the set-up.
     pub(crate) fn waiting_script_lines(&self) -> Vec<String> {
         let run = self.active_run();
-        let step = self.shown_lesson().and_then(|it| it.steps.get(run.target));
+        let step = self.lesson.as_ref().and_then(|it| it.steps.get(run.target));
         let mut lines = step.map(shown_solution).unwrap_or_default();
         lines.truncate(run.commands_when_ready);
         lines
@@ -165,7 +166,7 @@ impl LearningState {
 
     /// Whether a line that the user types or clicks is the script's next command.
     pub(crate) fn is_next_in_script(&self, state: &Workbench, line: &str) -> bool {
-        let Some(lesson) = self.shown_lesson().filter(|it| is_timed(it)) else { return false };
+        let Some(lesson) = self.lesson.as_ref().filter(|it| is_timed(it)) else { return false };
         let run = self.active_run();
         let shown = self.run_to_render();
         let (cues, requested) = match (shown.phase, &run.player.script) {
@@ -188,7 +189,7 @@ impl LearningState {
 }
 
 pub(super) fn is_open(update: &LessonUpdate<'_>) -> bool {
-    update.learning().shown_lesson().is_some_and(|lesson| is_timed(lesson))
+    update.learning().lesson.as_ref().is_some_and(|lesson| is_timed(lesson))
 }
 
 /// Whether the open step is on its script, and has a command left.
@@ -293,7 +294,7 @@ pub(super) fn advance(update: &mut LessonUpdate<'_>) -> bool {
         let input = SessionInput::setup(HOST.into(), lines);
         update.send(ToLab::Input { call: update.next_call(), input });
     } else if !lines.is_empty() {
-        update.push(Effect::EnterPlayerLine(lines));
+        update.push(Effect::EnterLine(lines, |it| LessonEvent::PlayerLineEntered(it).into()));
     }
     update.send(ToLab::StopAt { time_us: Some(until_us) });
     update.act(if is_quiet { Action::Run { until_ms: until_us / 1000 } } else { Action::Play });

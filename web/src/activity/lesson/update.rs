@@ -1,19 +1,25 @@
 //! What the learner can do in a lesson, and the progress that it leaves. Pure.
 
+use super::assigned::Terms;
 use super::assigned::{record_assigned_answers, record_assigned_prediction};
+use super::exam::update::ExamEvent;
 use super::play::begin_step;
 use super::rewind::{adopt_solution_demo, restart_at};
 use super::screen::Lead;
 use super::sequence::{Onward, Watching};
 use super::slides::Slide;
-use super::{LearningState, Phase, Run, hold, play, progress_id, rewind, sequence, slides, timed};
+use super::{LessonState, Phase, Run, hold, play, progress_id, rewind, sequence, slides, timed};
+use super::{exam, open};
+use crate::activity::event::{ActivityEvent, Signal};
 use crate::activity::guide::attempt::was_offered;
 use crate::activity::learner::assignment::{record_assigned_step, request_help};
+use crate::activity::learner::progress::Progress;
 use crate::activity::learner::progress::{Attempt, StepOutcome};
-use crate::activity::learner::save_progress;
+use crate::activity::link::Link;
 use crate::activity::update::{Effect, Update};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
+
 use frame::{Action, Speed};
 use std::rc::Rc;
 
@@ -38,8 +44,6 @@ pub(crate) enum LessonEvent {
     PlaySolution,
     /// **Run** below a block of commands.
     RunBlock(Vec<String>),
-    /// The user has typed or clicked the next command of a timed lesson.
-    FollowScript,
     /// Undoes what was done outside the script of a timed lesson.
     ReturnToScript,
     /// The presenter goes to a slide of the passed step.
@@ -59,40 +63,32 @@ pub(crate) enum LessonEvent {
     ResetLesson,
     /// Shows the earlier step with this index for reading. Any other returns to the open step.
     Read(usize),
-    ChoosePath(String),
+    /// The part of the library that lists the lesson has loaded, and then the lesson itself.
+    Listed,
+    Loaded(Result<Rc<open::Loaded>, String>),
+    /// Opens the same incident or exam with new details.
+    Repeat,
+    OpenFollowing,
+    Leave,
+    Exam(ExamEvent),
 
-    /// The learner has left the lesson or closed the welcome strip.
-    SavePlace,
-    /// A line or a click's command has gone to the conductor.
-    Attempt(String),
-    /// The user has entered a line, or is about to click an action. See [`hold`].
-    LineEntered(String),
-    ActionChosen(Action),
-    ReleaseHold,
-    BeginPresenting,
-    /// The lesson has taken over a session that is already running.
-    Begin,
-    /// Its session is shown again, after missing all messages.
-    Resume,
-    /// Its set-up has stalled.
-    Fail(String),
-    /// Runs time fast, or at the normal speed again.
-    FastForward(bool),
-    /// A line's delay is over. The numbers are those of its session and of the seeks before it.
-    PlayerLineDue(u64, u32, String),
+    /// The presenter mode begins or ends.
+    Present(bool),
+    /// A line's delay is over. The number is that of the seeks before it.
+    PlayerLineDue(u32, String),
     PlayerLineEntered(u64),
-    /// Checks whether the stage shows the outcome of this session's passed step.
-    CheckOutcome(u64, usize),
+    /// Checks whether the stage shows the outcome of this passed step.
+    CheckOutcome(usize),
 }
 
-pub(crate) type LessonUpdate<'u> = Update<'u, Rc<LearningState>>;
+pub(crate) type LessonUpdate<'u> = Update<'u, Rc<LessonState>>;
 
 impl LessonUpdate<'_> {
-    pub(crate) fn learning(&self) -> &LearningState {
+    pub(crate) fn learning(&self) -> &LessonState {
         self.own
     }
 
-    pub(crate) fn learning_mut(&mut self) -> &mut LearningState {
+    pub(crate) fn learning_mut(&mut self) -> &mut LessonState {
         Rc::make_mut(self.own)
     }
 
@@ -114,7 +110,78 @@ impl LessonUpdate<'_> {
     }
 }
 
-pub(crate) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
+pub(crate) fn handle(update: &mut LessonUpdate<'_>, event: ActivityEvent) {
+    match event {
+        ActivityEvent::Lesson(event) => self::update(update, event),
+        ActivityEvent::Session(event) => play::on_session_event(update, &event),
+        ActivityEvent::Signal(signal) => on_signal(update, signal),
+        ActivityEvent::Help => sequence::join_following(update),
+        _ => {}
+    }
+}
+
+fn on_signal(update: &mut LessonUpdate<'_>, signal: Signal) {
+    match signal {
+        Signal::Start | Signal::LanguageChanged => open::load(update),
+        Signal::Started { .. } => open::on_started(update),
+        Signal::Resumed => {
+            update.learning_mut().terms =
+                Terms::of(&update.learning().link.lesson, update.learner());
+            if update.learning().language != update.env.language {
+                open::load(update);
+            }
+            exam::update::on_shown(update);
+            play::resume(update);
+        }
+        Signal::Revisited(Link::Lesson(link)) => open::revisit(update, link.step.as_deref()),
+        Signal::Stalled(text) => play::fail(update, text),
+        Signal::Attempt(command) => record_attempt(update, command),
+        Signal::LineEntered(line) => {
+            timed::leave(update);
+            if !slides::run_aside(update) {
+                hold::run_line(update, &line);
+            }
+        }
+        Signal::ActionChosen(action) => {
+            update.learning_mut().has_returned = false;
+            if !action.is_about_time() {
+                timed::leave(update);
+                slides::run_aside(update);
+            } else if !matches!(action, Action::Speed { .. }) {
+                slides::set_time_manual(update, true);
+            }
+            hold::end_for(update, &action);
+        }
+        Signal::FollowScript => timed::request(update, 1),
+        Signal::Unattended => release_time(update),
+        Signal::Revisited(_) | Signal::EmptyLine | Signal::ViewOpened => {}
+    }
+}
+
+fn release_time(update: &mut LessonUpdate<'_>) {
+    hold::release(update);
+    slides::release_time(update);
+}
+
+/// In an assignment, an explanation counts as a hint.
+pub(crate) fn count_explanation(update: &mut LessonUpdate<'_>) {
+    if update.learning().run.phase == Phase::Open && update.learning().current_step().is_some() {
+        request_help(update);
+    }
+}
+
+/// Changes the progress, and stores it with the learner's place.
+pub(super) fn save_progress(update: &mut LessonUpdate<'_>, change: impl FnOnce(&mut Progress)) {
+    let place = update.learning().lesson_and_step();
+    crate::activity::learner::save_progress(update, |progress| {
+        change(progress);
+        if let Some(place) = place {
+            progress.move_to(place);
+        }
+    });
+}
+
+pub(super) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
     match event {
         LessonEvent::Hint => show_hint(update),
         LessonEvent::Bet(option) => place_bet(update, option),
@@ -150,7 +217,7 @@ pub(crate) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
             }
         }
         LessonEvent::RunBlock(lines) => run_block(update, lines),
-        LessonEvent::FollowScript => timed::request(update, 1),
+
         LessonEvent::ReturnToScript => return_to_script(update),
         LessonEvent::PlaySolution => {
             if update.learning().demo_run.is_none() {
@@ -168,56 +235,34 @@ pub(crate) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
         LessonEvent::Preview => rewind::start_preview(update),
         LessonEvent::PreviewNextStep => rewind::preview_next_step(update),
         LessonEvent::ResetStep => {
-            update.push(Effect::ResetExamTask);
+            exam::update::reset_task(update);
             rewind::restart_step(update);
         }
         LessonEvent::ResetLesson => {
             let learning = update.learning_mut();
             learning.answers.fill(None);
-            let key = learning.attempt_key();
+            let key = learning.terms.attempt_key.clone();
             save_progress(update, |progress| progress.forget_bets(&key));
             restart_at(update, 0);
         }
         LessonEvent::Read(step) => read(update, step),
-        LessonEvent::ChoosePath(id) => save_progress(update, |progress| progress.path = Some(id)),
-
-        LessonEvent::SavePlace => save_progress(update, |_| {}),
-        LessonEvent::Attempt(command) => record_attempt(update, command),
-        LessonEvent::LineEntered(line) => {
-            timed::leave(update);
-            if !slides::run_aside(update) {
-                hold::run_line(update, &line);
-            }
-        }
-        LessonEvent::ActionChosen(action) => {
-            update.learning_mut().has_returned = false;
-            if !action.is_about_time() {
-                timed::leave(update);
-                slides::run_aside(update);
-            } else if !matches!(action, Action::Speed { .. }) {
-                slides::set_time_manual(update, true);
-            }
-            hold::end_for(update, &action);
-        }
-        LessonEvent::ReleaseHold => {
-            hold::release(update);
-            slides::release_time(update);
-        }
-        LessonEvent::BeginPresenting => slides::set_time_manual(update, false),
-        LessonEvent::Begin => play::play_setup(update),
-        LessonEvent::Resume => play::resume(update),
-        LessonEvent::Fail(text) => play::fail(update, text),
-        LessonEvent::FastForward(true) => play::speed_up(update),
-        LessonEvent::FastForward(false) => play::restore_speed(update),
-        LessonEvent::PlayerLineDue(session, seeks, line) => {
-            let is_current =
-                (session, seeks) == (update.env.session, update.state.session.seek_count);
+        LessonEvent::Listed => open::fetch(update),
+        LessonEvent::Loaded(Ok(loaded)) => open::on_loaded(update, Rc::unwrap_or_clone(loaded)),
+        LessonEvent::Loaded(Err(text)) => open::abandon(update, text),
+        LessonEvent::Repeat => open::repeat(update),
+        LessonEvent::OpenFollowing => open::open_following(update),
+        LessonEvent::Leave => open::leave(update),
+        LessonEvent::Exam(event) => exam::update::update(update, event),
+        LessonEvent::Present(true) => slides::set_time_manual(update, false),
+        LessonEvent::Present(false) => release_time(update),
+        LessonEvent::PlayerLineDue(seeks, line) => {
+            let is_current = seeks == update.state.session.seek_count;
             if is_current && update.state.session.seeking.is_none() {
                 play::enter_player_line(update, line, false);
             }
         }
         LessonEvent::PlayerLineEntered(call) => play::mark_line_entered(update, call),
-        LessonEvent::CheckOutcome(session, step) => sequence::check_outcome(update, session, step),
+        LessonEvent::CheckOutcome(step) => sequence::check_outcome(update, step),
     }
 }
 
@@ -278,7 +323,7 @@ fn run_block(update: &mut LessonUpdate<'_>, lines: Vec<String>) {
         _ => false,
     };
     let is_due = is_due && learning.reading.is_none();
-    let step = learning.shown_lesson().and_then(|lesson| lesson.steps.get(step_index));
+    let step = learning.lesson.as_ref().and_then(|lesson| lesson.steps.get(step_index));
     let words = |lines: &[String]| lines.concat().replace(char::is_whitespace, "");
     let is_script = step.is_some_and(|it| words(&timed::shown_solution(it)) == words(&lines));
     if !(is_due && is_script && timed::is_open(update)) {
@@ -332,10 +377,7 @@ fn go_to_next_step(update: &mut LessonUpdate<'_>) {
     adopt_solution_demo(update);
     let learning = update.learning();
     let run = &learning.run;
-    if learning.demo_run.is_none()
-        && run.phase == Phase::Passed
-        && run.session == update.env.session
-    {
+    if learning.demo_run.is_none() && run.phase == Phase::Passed {
         let next = run.step_index + 1;
         update.push(Effect::PushHistory);
         // At full speed, the next step's leases would expire before the learner has read it.
@@ -367,7 +409,7 @@ fn read(update: &mut LessonUpdate<'_>, step: usize) {
 }
 
 fn record_attempt(update: &mut LessonUpdate<'_>, command: String) {
-    if update.run().session == update.env.session && update.run().phase == Phase::Open {
+    if update.run().phase == Phase::Open {
         let now_us = update.state.session.frame.time_us;
         let run = update.run_mut();
         std::rc::Rc::make_mut(&mut run.attempts).push(command);
@@ -380,14 +422,11 @@ fn record_attempt(update: &mut LessonUpdate<'_>, command: String) {
         update.run_mut().is_explained = true;
     }
     // The walkthrough would now be about this command.
-    if update.learning().open
-        && update.run().watching == Watching::Due
-        && !update.run().is_playing()
-    {
+    if update.run().watching == Watching::Due && !update.run().is_playing() {
         update.run_mut().watching = Watching::Over;
     }
     // The command is judged by the open step, so that is the one to see.
-    if update.learning().open && update.learning().reading.is_some() {
+    if update.learning().reading.is_some() {
         update.learning_mut().reading = None;
         update.push(Effect::UpdateUrl);
     }
@@ -430,7 +469,7 @@ fn conclude(update: &mut LessonUpdate<'_>) {
 
 /// Stores the answers to the quiz, in place of those of an earlier pass.
 pub(super) fn save_answers(update: &mut LessonUpdate<'_>) {
-    let key = update.learning().attempt_key();
+    let key = update.learning().terms.attempt_key.clone();
     let answers = update.learning().answers.clone();
     save_progress(update, |progress| progress.set_answers(&key, &answers));
 }
@@ -452,6 +491,6 @@ pub(super) fn record_outcome(update: &mut LessonUpdate<'_>, outcome: StepOutcome
 /// Changes what is stored of the learner's work on the open step.
 pub(super) fn save_attempt(update: &mut LessonUpdate<'_>, change: impl FnOnce(&mut Attempt)) {
     let Some(step) = update.learning().current_step().map(|it| it.id.clone()) else { return };
-    let key = update.learning().attempt_key();
+    let key = update.learning().terms.attempt_key.clone();
     save_progress(update, |progress| progress.change_attempt(&key, &step, change));
 }

@@ -2,6 +2,8 @@
 //!
 //! The session's owner names the puzzle. The [`whiteboard`]'s pages are puzzles too.
 
+pub(crate) mod page;
+mod settings;
 pub(crate) mod update;
 pub(crate) mod view;
 pub(crate) mod whiteboard;

@@ -1,35 +1,77 @@
 //! A puzzle's hints, and how a win counts. Pure.
 
-use crate::activity::ActivityKind;
+use super::whiteboard::find_puzzle;
+use crate::activity::event::{ActivityEvent, Signal};
+use crate::activity::handle::PageRequest;
 use crate::activity::learner::assignment::{
     record_assigned_choice, record_assigned_outcome, record_assigned_step, request_help,
     start_assignment_clock,
 };
 use crate::activity::learner::progress::StepOutcome;
+use crate::activity::learner::progress::{PUZZLE_STEP as STEP, puzzle_name};
 use crate::activity::learner::{Coursework, Learner, save_progress};
+use crate::activity::link::Link;
 use crate::activity::update::{Effect, Update};
+use crate::activity::workbench::library::{self, downloaded};
+use crate::browser::language::fill;
+use crate::session::branches::Recording;
+use crate::session::params::WHITEBOARD;
+use crate::session::section::Section;
 use crate::widgets::ByIdentity;
 use classroom::{Answer, Item, Outcome, QuestionRef, is_question_id};
+use frame::board::whiteboard::Logs;
 use frame::board::{Puzzle, PuzzleText, Verdict};
+use frame::session::SessionLog;
+use session_format::{Session, link};
 use std::rc::Rc;
 
-/// The id of a puzzle's only step, in the progress and in a class's results.
-pub(crate) const STEP: &str = "solve";
 /// The options of a whiteboard's question that asks whether a goal can be reached.
 const YES: u8 = 0;
 pub(crate) const NO: u8 = 1;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct PuzzleState {
-    /// The number of the session that had a position last, and whether that was won.
-    seen: Option<(u64, bool)>,
+    pub(crate) id: String,
+    /// In the page's language. `None` until it has loaded.
+    pub(crate) puzzle: Option<ByIdentity<Puzzle>>,
+    /// Whether the last position was won. `None` until the session has one.
+    was_won: Option<bool>,
 }
+
+impl PuzzleState {
+    pub(crate) fn new(id: String) -> PuzzleState {
+        PuzzleState { id, puzzle: None, was_won: None }
+    }
+
+    /// Whether it is the whiteboard or a classic demonstration.
+    pub(crate) fn is_teachers(&self) -> bool {
+        self.id == WHITEBOARD || self.id.starts_with("logs-classic-")
+    }
+}
+
+impl Coursework for PuzzleState {
+    fn assigned_step(&self, learner: &Learner) -> Option<(usize, String)> {
+        Some((learner.assigned_puzzle(&self.id)?, STEP.into()))
+    }
+
+    fn may_help(&self, learner: &Learner) -> bool {
+        learner.allows_puzzle_help(&self.id)
+    }
+}
+
+type PuzzleUpdate<'u> = Update<'u, PuzzleState>;
 
 #[derive(Clone)]
 pub(crate) enum PuzzleEvent {
-    Hint(ByIdentity<Puzzle>),
+    /// The catalogue has loaded, and then the puzzle itself.
+    Listed,
+    Loaded(Result<Rc<Puzzle>, String>),
+    Restart,
+    /// Opens the whiteboard with these logs.
+    Draw(Logs),
+    Hint,
     /// The board may have a new position.
-    Moved(ByIdentity<Puzzle>),
+    Moved,
     /// A question that needs no moves is shown.
     Asked,
     /// The options chosen for the shown question, and whether they are right, if the lab can tell.
@@ -37,42 +79,6 @@ pub(crate) enum PuzzleEvent {
     Answered(Vec<u8>, Option<bool>),
     /// The learner has asked for the shown question's answer.
     GaveUp,
-    /// An exercise with this id that needs no session has been solved.
-    Solved(&'static str, StepOutcome),
-}
-
-/// A puzzle's name among the lessons of the progress.
-pub(crate) fn progress_name(id: &str) -> String {
-    format!("puzzle.{id}")
-}
-
-/// The puzzles' own state, the learner, and the id of the shown puzzle.
-pub(crate) struct Solver<'s> {
-    pub(crate) puzzle: &'s mut PuzzleState,
-    pub(crate) learner: &'s mut Rc<Learner>,
-    pub(crate) id: &'s str,
-}
-
-impl Coursework for Solver<'_> {
-    fn learner(&self) -> &Learner {
-        self.learner
-    }
-
-    fn learner_mut(&mut self) -> &mut Learner {
-        Rc::make_mut(self.learner)
-    }
-
-    fn assigned_step(&self) -> Option<(usize, String)> {
-        Some((self.learner.assigned_puzzle(self.id)?, STEP.into()))
-    }
-
-    fn may_help(&self) -> bool {
-        self.learner.allows_puzzle_help(self.id)
-    }
-
-    fn place(&self) -> Option<(String, String)> {
-        None
-    }
 }
 
 impl Learner {
@@ -88,7 +94,7 @@ impl Learner {
 
     /// Each learner of an assignment has their own hints and moves.
     pub(crate) fn puzzle_key(&self, id: &str) -> String {
-        self.classroom.attempt_key(&progress_name(id), self.assigned_puzzle(id).is_some())
+        self.classroom.attempt_key(&puzzle_name(id), self.assigned_puzzle(id).is_some())
     }
 
     /// How many of a puzzle's hints are shown.
@@ -103,16 +109,95 @@ impl Learner {
     }
 }
 
-pub(crate) fn update(update: &mut Update<'_, Solver<'_>>, event: PuzzleEvent) {
+pub(crate) fn handle(update: &mut PuzzleUpdate<'_>, event: ActivityEvent) {
     match event {
-        PuzzleEvent::Hint(puzzle) => {
-            let has_more = update.own.learner().puzzle_hints(&puzzle.id) < puzzle.text.hints.len();
-            if has_more && request_help(update) {
-                let key = update.own.learner().puzzle_key(&puzzle.id);
+        ActivityEvent::Puzzle(event) => self::update(update, event),
+        ActivityEvent::Signal(Signal::Start | Signal::LanguageChanged | Signal::Resumed) => {
+            match find_puzzle(&update.own.id) {
+                Some(puzzle) => on_loaded(update, Rc::new(puzzle)),
+                None => update.push(Effect::Load(library::CATALOGUE, PuzzleEvent::Listed.into())),
+            }
+        }
+        ActivityEvent::Signal(Signal::Started { .. }) => update.own.was_won = None,
+        _ => {}
+    }
+}
+
+fn fetch(update: &mut PuzzleUpdate<'_>) {
+    let failed = |error: String| fill("The puzzle could not be loaded: {0}", &[&error]);
+    let id = &update.own.id;
+    let file =
+        downloaded(&update.state.page.library.catalogue).map_err(failed).and_then(|catalogue| {
+            let text = catalogue.puzzle(id).and_then(|card| card.text(&update.env.language));
+            text.map(|it| it.file.clone())
+                .ok_or_else(|| fill("There is no puzzle {0}. Choose one below.", &[id]))
+        });
+    let loaded = move |bytes: Result<Vec<u8>, String>| {
+        PuzzleEvent::Loaded(bytes.and_then(|it| frame::decode(&it)).map(Rc::new).map_err(failed))
+            .into()
+    };
+    match file {
+        Ok(file) => update.push(Effect::Fetch(file, Rc::new(loaded))),
+        Err(text) => abandon(update, text),
+    }
+}
+
+fn abandon(update: &mut PuzzleUpdate<'_>, text: String) {
+    update.show_notice(text);
+    if update.state.session.is_waiting {
+        update.push(Effect::GoBack);
+    }
+    if update.state.session.is_waiting && !update.state.session.is_opening {
+        update.push(Effect::Request(PageRequest::OpenSection(Section::Puzzles)));
+    }
+}
+
+fn on_loaded(update: &mut PuzzleUpdate<'_>, puzzle: Rc<Puzzle>) {
+    update.own.puzzle = Some(ByIdentity(Rc::clone(&puzzle)));
+    if update.state.session.is_opening {
+        update.push(Effect::Replay(None));
+    } else if update.state.session.is_waiting {
+        let kept = update.env.stores.read_own(&update.learner().moves_key(&puzzle.id));
+        let log =
+            kept.and_then(|it| session_format::decode(&it).session).map(|it| it.log_until_moment());
+        let start = puzzle.start();
+        replay(update, log.filter(|it| it.inputs.starts_with(&start.inputs)).unwrap_or(start));
+    }
+}
+
+fn replay(update: &mut PuzzleUpdate<'_>, log: SessionLog) {
+    let end = log.end();
+    update.push(Effect::Replay(Some(Recording::at(log, end))));
+    update.push(Effect::UpdateUrl);
+}
+
+fn update(update: &mut PuzzleUpdate<'_>, event: PuzzleEvent) {
+    let puzzle = update.own.puzzle.clone();
+    match event {
+        PuzzleEvent::Listed => fetch(update),
+        PuzzleEvent::Loaded(Ok(puzzle)) => on_loaded(update, puzzle),
+        PuzzleEvent::Loaded(Err(text)) => abandon(update, text),
+        PuzzleEvent::Restart => {
+            if let Some(puzzle) = puzzle {
+                replay(update, puzzle.start());
+            }
+        }
+        PuzzleEvent::Draw(logs) => {
+            Rc::make_mut(&mut update.state.session.params).logs = format!("{logs:#}");
+            update.open(Link::Puzzle(WHITEBOARD.into()));
+        }
+        PuzzleEvent::Hint => {
+            let shown = update.learner().puzzle_hints(&update.own.id);
+            if puzzle.is_some_and(|it| shown < it.text.hints.len()) && request_help(update) {
+                let key = update.learner().puzzle_key(&update.own.id);
                 save_progress(update, |it| it.change_attempt(&key, STEP, |it| it.hints += 1));
             }
         }
-        PuzzleEvent::Moved(puzzle) => on_moved(update, &puzzle),
+        PuzzleEvent::Moved => {
+            if let Some(puzzle) = puzzle {
+                on_moved(update, &puzzle);
+            }
+        }
         PuzzleEvent::Asked => start_assignment_clock(update),
         PuzzleEvent::Answered(options, is_right) => {
             record_assigned_choice(
@@ -122,28 +207,23 @@ pub(crate) fn update(update: &mut Update<'_, Solver<'_>>, event: PuzzleEvent) {
             if is_right == Some(false) {
                 record_failure(update, Outcome::Wrong);
             } else {
-                record_win(update, &update.env.owner.id.clone());
+                record_win(update, &update.own.id.clone());
             }
         }
         PuzzleEvent::GaveUp => record_failure(update, Outcome::GivenUp),
-        PuzzleEvent::Solved(id, outcome) => {
-            save_progress(update, |it| it.complete_step(&progress_name(id), STEP, outcome))
-        }
     }
 }
 
-fn on_moved(update: &mut Update<'_, Solver<'_>>, puzzle: &Puzzle) {
+fn on_moved(update: &mut PuzzleUpdate<'_>, puzzle: &Puzzle) {
     let state = &update.state;
     // A link may come from another version of the puzzle, or from no puzzle at all.
-    let is_genuine = update.env.owner == ActivityKind::Puzzle.with_id(&puzzle.id)
-        && state.session.branches.log().inputs.starts_with(&puzzle.start().inputs);
+    let is_genuine = state.session.branches.log().inputs.starts_with(&puzzle.start().inputs);
     let verdict = state.session.board.position.as_ref().and_then(|it| it.verdict.as_ref());
     let Some(verdict) = verdict.filter(|_| is_genuine) else { return };
     let is_won = matches!(verdict, Verdict::Won(_));
-    let session = update.env.session;
-    let before = update.own.puzzle.seen.replace((session, is_won));
-    let moves_key = update.own.learner().moves_key(&puzzle.id);
-    match (before.filter(|(of, _)| *of == session).map(|(_, was_won)| was_won), is_won) {
+    let before = update.own.was_won.replace(is_won);
+    let moves_key = update.learner().moves_key(&puzzle.id);
+    match (before, is_won) {
         (None, false) => start_assignment_clock(update),
         // The user has opened a finished solution.
         (None, true) => record_help(update, &puzzle.id),
@@ -156,25 +236,26 @@ fn on_moved(update: &mut Update<'_, Solver<'_>>, puzzle: &Puzzle) {
     if is_won {
         update.env.stores.remove_own(&moves_key);
     } else {
-        update.push(Effect::KeepMoves(moves_key));
+        let session = Session::from_log(String::new(), update.state.session.log_until_now());
+        update.env.stores.write_own(&moves_key, &link::encode(&session));
     }
 }
 
-fn record_help(update: &mut Update<'_, Solver<'_>>, id: &str) {
-    let key = update.own.learner().puzzle_key(id);
+fn record_help(update: &mut PuzzleUpdate<'_>, id: &str) {
+    let key = update.learner().puzzle_key(id);
     save_progress(update, |it| it.change_attempt(&key, STEP, |it| it.is_helped = true));
 }
 
-fn record_failure(update: &mut Update<'_, Solver<'_>>, outcome: Outcome) {
-    record_help(update, &update.env.owner.id.clone());
+fn record_failure(update: &mut PuzzleUpdate<'_>, outcome: Outcome) {
+    record_help(update, &update.own.id.clone());
     record_assigned_outcome(update, outcome);
 }
 
-fn record_win(update: &mut Update<'_, Solver<'_>>, id: &str) {
-    let learner = update.own.learner();
+fn record_win(update: &mut PuzzleUpdate<'_>, id: &str) {
+    let learner = update.learner();
     let is_helped = learner.progress.attempt(&learner.puzzle_key(id), STEP).is_helped
         || learner.puzzle_hints(id) >= PuzzleText::default().hints.len();
     let outcome = if is_helped { StepOutcome::Helped } else { StepOutcome::Unaided };
-    save_progress(update, |it| it.complete_step(&progress_name(id), STEP, outcome));
+    save_progress(update, |it| it.complete_step(&puzzle_name(id), STEP, outcome));
     record_assigned_step(update, outcome);
 }

@@ -3,6 +3,7 @@
 use super::update::PuzzleEvent;
 use super::whiteboard::play::ImpossibleClaim;
 use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::link::Link;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::{current_code, current_language, fill, say};
 use crate::browser::site::Embed;
@@ -56,8 +57,7 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     let is_won = matches!(verdict, Some(Verdict::Won(_)));
     use_effect_with(position.clone(), {
         let page = page.clone();
-        let puzzle = puzzle.clone();
-        move |_| page.send(PuzzleEvent::Moved(puzzle))
+        move |_| page.send(PuzzleEvent::Moved)
     });
     use_effect_with((is_won, step.setter()), |(_, step)| step.set(None));
     // The replay waits where the rule intervenes.
@@ -126,8 +126,8 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
             _ => Html::default(),
         },
     };
-    let show_hint = page.callback(PuzzleEvent::Hint(puzzle.clone()));
-    let restart = page.callback(PageRequest::RestartPuzzle(puzzle.clone()));
+    let show_hint = page.callback(PuzzleEvent::Hint);
+    let restart = page.callback(PuzzleEvent::Restart);
     let sender = page.clone();
     let hints_left = puzzle.text.hints.len().saturating_sub(*hints);
     let hint = |(at, text): (usize, &String)| html! { <li key={at}>{ text }</li> };
@@ -332,7 +332,7 @@ fn render_explanation(props: &Props) -> Html {
     let place = find_place(props);
     let is_listed = place.is_some();
     let next = place.and_then(|(.., next)| next).filter(|_| !Embed::is_activity()).map(|id| {
-        let onclick = page.callback(PageRequest::OpenPuzzle(id));
+        let onclick = page.callback(Link::Puzzle(id));
         html! {
             <button class="primary" data-focus="" data-testid="puzzle-next" {onclick}>
                 { say("Next puzzle") }

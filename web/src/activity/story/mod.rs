@@ -20,8 +20,10 @@ pub(crate) struct Story {
     pub(crate) bet: Option<usize>,
     /// The summary after the last scene is open.
     pub(crate) shows_ending: bool,
-    /// The last session that was opened for the story, and a scene of its run.
-    pub(crate) opened: Option<(u64, Place)>,
+    /// A scene of the run that the session holds.
+    pub(crate) opened: Option<Place>,
+    /// The session is on its way to the phase.
+    pub(crate) is_seeking: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -37,11 +39,9 @@ impl Story {
         self.place.scene()
     }
 
-    /// Whether the shown session is the run of this scene.
-    pub(crate) fn has_session(self, shown_session: u64) -> bool {
-        self.opened.is_some_and(|(session, place)| {
-            session == shown_session && place.scene().run == self.scene().run
-        })
+    /// Whether the session is the run of this scene.
+    pub(crate) fn has_session(self) -> bool {
+        self.opened.is_some_and(|place| place.scene().run == self.scene().run)
     }
 
     /// Whether time runs in this phase.

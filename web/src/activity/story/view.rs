@@ -4,7 +4,9 @@ use super::squares::StorySquares;
 use super::update::{StoryEvent, scene_count};
 use super::{Phase, Story};
 use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::link::Link;
 use crate::activity::workbench::Workbench;
+use crate::activity::workbench::library;
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::site::Embed;
@@ -64,8 +66,7 @@ pub(crate) fn render_story(
 ) -> Html {
     let scene = story.scene();
     let time_us = state.session.frame.time_us;
-    let has_arrived =
-        story.has_session(page.connection().session_number()) && state.session.seeking.is_none();
+    let has_arrived = story.has_session() && state.session.seeking.is_none();
     let is_inside = (scene.start_ms * 1000..=scene.end_ms * 1000).contains(&time_us);
     let facts: Facts = frame::decode(&state.session.reports.story_facts).unwrap_or_default();
     // After a seek backwards, the last answer is about the future.
@@ -141,7 +142,7 @@ fn StoryPage(props: &Props) -> Html {
                     { render_picture_menu("scene") }
                     { props.language_select.clone() }
                     { render_if(!Embed::is_activity(), || {
-                        page.render_button(say("Skip to the playground"), "", "story-skip", PageRequest::SkipStory)
+                        page.render_button(say("Skip to the playground"), "", "story-skip", Link::Playground)
                     }) }
                 </div>
             </div>
@@ -209,7 +210,7 @@ fn render_player(Props { page, story, scene_count, .. }: &Props, is_set_up: bool
             say("Take over from here"),
             "link-like",
             "story-take-over",
-            PageRequest::TakeOverStory,
+            StoryEvent::TakeOver,
         ),
         next.render(),
     ];
@@ -223,13 +224,13 @@ fn use_story_effects(props: &Props) {
     let overrun_phase = props.has_overrun.then_some(props.story.phase);
     use_effect_with((overrun_phase, page.clone()), |(phase, page)| match phase {
         Some(Phase::Running) => page.send(StoryEvent::Ended),
-        Some(_) => page.send(PageRequest::ShowStory),
+        Some(_) => page.send(StoryEvent::Show),
         None => {}
     });
     let is_last = props.story.place.scene + 1 >= props.scene_count;
     use_effect_with((is_last, page.clone()), |(is_last, page)| {
         if *is_last {
-            page.send(PageRequest::LoadLibrary);
+            page.send(PageRequest::Load(library::CONTENTS));
         }
     });
     let subject = props.story.scene().run.subject;
@@ -241,7 +242,7 @@ fn use_story_effects(props: &Props) {
     });
     use_effect_with((progress, props.story.place, page.clone()), move |(progress, _, page)| {
         if progress.is_some() {
-            page.send(PageRequest::QueryStory(subject));
+            page.send(StoryEvent::Query);
         }
     });
 }
@@ -254,7 +255,7 @@ fn render_progress(props: &Props) -> Html {
         let onclick = Callback::from(move |event: MouseEvent| {
             if !event.ctrl_key() && !event.meta_key() {
                 event.prevent_default();
-                page.send(PageRequest::OpenStory(place));
+                page.send(StoryEvent::GoTo(place));
             }
         });
         let label = fill("Part {0} of {1}", &[&(scene + 1), &props.scene_count]);

@@ -1,9 +1,12 @@
 //! The page's panes, and the view that the stage shows.
 
+use super::Event;
 use super::Workbench;
 use crate::browser::language::say;
+use crate::views::key_picture_of;
 use crate::views::{Tab, View};
 use crate::widgets::size::Viewport;
+use frame::HighlightTarget;
 use yew::AttrValue;
 
 /// How the main pane and the terminal share a large screen.
@@ -73,6 +76,40 @@ impl Pane {
 }
 
 impl Workbench {
+    /// Opens the view and the tab that a step or a scene is about.
+    pub(crate) fn show_highlights(&mut self, highlights: &[HighlightTarget]) {
+        self.page.chosen_view = View::for_highlights(highlights);
+        if let Some(picture) = highlights.iter().find_map(key_picture_of) {
+            self.page.key_picture = picture;
+        }
+
+        let find = |is_wanted: fn(&&HighlightTarget) -> bool| highlights.iter().find(is_wanted);
+        let subject = find(|it| matches!(it, HighlightTarget::History(_)))
+            .or(find(|it| matches!(it, HighlightTarget::Inside(_))))
+            .or(find(|it| matches!(it, HighlightTarget::Keys(_))));
+        let tab = match subject {
+            Some(HighlightTarget::History(prefix)) => {
+                self.session.subjects.history_prefix = prefix.clone().into();
+                Some(Tab::History)
+            }
+            Some(HighlightTarget::Inside(member)) => {
+                self.session.subjects.member.clone_from(member);
+                Some(Tab::Inside)
+            }
+            Some(HighlightTarget::Keys(prefix)) => {
+                self.reduce(Event::KeyPrefix(Some(prefix.clone())));
+                Some(Tab::Keys)
+            }
+            _ if highlights.contains(&HighlightTarget::Membership) => {
+                self.reduce(Event::Select(None));
+                Some(Tab::Members)
+            }
+            _ if highlights.contains(&HighlightTarget::Log) => Some(Tab::Log),
+            _ => highlights.contains(&HighlightTarget::Metrics).then_some(Tab::Metrics),
+        };
+        self.reduce(Event::Tab(tab));
+    }
+
     /// Whether the panes take turns.
     pub(crate) fn has_small_screen(&self) -> bool {
         Viewport::of(self.page.window) != Viewport::Large

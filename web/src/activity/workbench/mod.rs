@@ -62,7 +62,6 @@ pub(crate) enum Event {
     Terminal(TerminalEvent),
     FromLab(FromLab),
     Branches(BranchEvent),
-    Opening(bool),
     Timeline(TimelineEvent),
 
     /// Shows the board of manual mode, or the diagram.
@@ -118,7 +117,6 @@ impl Workbench {
             Event::Terminal(event) => self.reduce_terminal(event),
             Event::FromLab(message) => self.receive(message),
             Event::Branches(event) => self.session.reduce_branches(event),
-            Event::Opening(on) => self.session.is_opening = on,
             Event::Timeline(event) => {
                 self.maximised.take_if(|_| matches!(event, TimelineEvent::Compare(_)));
                 self.session.reduce_timeline(event);

@@ -4,10 +4,12 @@ use super::Event;
 use super::layout::Pane;
 use super::library::Library;
 use super::settings::Settings;
+use crate::activity::learner::Learner;
 use crate::session::section::Section;
 use crate::terminal::cheat_sheet::CheatSheetState;
 use crate::terminal::line_editor::History;
 use crate::views::{Tab, View};
+use crate::widgets::ByIdentity;
 use draw::registry::KeyPicture;
 use std::rc::Rc;
 
@@ -34,6 +36,8 @@ pub(crate) struct PageState {
     pub(crate) is_presenting: bool,
     /// The user has been told that the storage is full or blocked.
     pub(crate) has_storage_warning: bool,
+    /// And that graded work is affected.
+    pub(crate) has_work_warning: bool,
     pub(crate) dialog: Dialog,
     /// The id of the whiteboard's question that the teacher has last chosen to assign.
     pub(crate) question: Option<String>,
@@ -44,6 +48,10 @@ pub(crate) struct PageState {
     /// Dismissible warnings for the banner.
     pub(crate) notices: Rc<Vec<String>>,
     pub(crate) library: Rc<Library>,
+    pub(crate) learner: Rc<Learner>,
+    /// The etcd release for the drills that work in it: the playground's.
+    pub(crate) drill_release: String,
+    pub(crate) presenter_window: Option<ByIdentity<web_sys::Window>>,
     /// The second wasm module has loaded.
     pub(crate) has_second_module: bool,
     /// The size of the window, in pixels.
@@ -75,6 +83,7 @@ pub(crate) enum PageEvent {
     Settings(Settings),
     CheatSheet(CheatSheetState),
     Library(Library),
+    PresenterWindow(Option<ByIdentity<web_sys::Window>>),
     Section(Section),
     View(View),
     KeyPicture(KeyPicture),
@@ -110,6 +119,7 @@ impl PageState {
             is_presenting: params.is_presented,
             library: Rc::new(Library { section: params.section, ..Library::default() }),
             window: (1366, 768),
+            drill_release: params.options.profile.clone(),
             ..PageState::default()
         }
     }
@@ -128,6 +138,7 @@ impl PageState {
             PageEvent::Settings(settings) => self.settings = settings,
             PageEvent::CheatSheet(cheats) => self.cheat_sheet = Rc::new(cheats),
             PageEvent::Library(library) => self.library = Rc::new(library),
+            PageEvent::PresenterWindow(window) => self.presenter_window = window,
             PageEvent::View(view) => self.chosen_view = view,
             PageEvent::KeyPicture(picture) => self.key_picture = picture,
             PageEvent::Keepalives(on) => self.keepalives = on,
@@ -151,6 +162,7 @@ impl PageState {
                 Rc::make_mut(&mut self.notices).remove(index);
             }
             PageEvent::Dismiss(_) => {}
+            PageEvent::Notice(text) if self.notices.contains(&text) => {}
             PageEvent::Notice(text) => Rc::make_mut(&mut self.notices).push(text),
             PageEvent::StorageFull(text) => {
                 if !std::mem::replace(&mut self.has_storage_warning, true) {

@@ -5,7 +5,7 @@ mod keys;
 mod side;
 
 use super::controller::handle::ControllerHandle;
-use super::state::State;
+use crate::activity::state::State;
 use crate::activity::workbench::Event;
 use crate::session::branches::{Branches, branch_label};
 use crate::session::handle::SessionOwner;

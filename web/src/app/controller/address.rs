@@ -1,16 +1,17 @@
 //! Keeps the address bar on what the page shows, and follows the browser's Back and Forward.
 
 use super::Controller;
-use super::drill::{request_drill, resume_drill};
-use super::lesson::follow_lesson_link;
-use super::puzzle::{open_puzzle, store_logs};
-use super::story::open_story;
-use super::switch::{activity_params, session_owner, show_activity};
-use crate::activity::ActivityKind;
+use super::new_cluster::start_named_playground;
+use super::switch::{is_shown, leave, open};
+use crate::activity::link::Link;
+use crate::activity::workbench::page::Dialog;
 use crate::activity::workbench::page::PageEvent;
-use crate::app::library::{close_library, open_section};
 use crate::app::share::linked_fragment;
-use crate::app::share::links::with_lessons;
+use crate::app::share::save::offer_last_session;
+use crate::browser::site::page_address;
+use crate::browser::storage::Stores;
+use crate::session::links::with_lessons;
+use crate::session::params::LessonLink;
 use crate::session::params::{self, Params};
 use crate::session::section::Section;
 use std::rc::Rc;
@@ -25,13 +26,11 @@ fn shown_params() -> Params {
 /// The URL of the shown section, or else the one that starts the same cluster, scene or lesson step.
 pub(crate) fn page_url(controller: &Controller) -> String {
     let section = controller.state().page.library.section;
-    let mut params = Params { section, ..activity_params(controller) };
+    let mut params = Params { section, ..controller.state().params() };
     if section.is_some() {
-        params.options.profile.clone_from(&controller.state().activities.drill.release);
+        params.options.profile.clone_from(&controller.state().page.drill_release);
     }
-    let session_url = controller.session_url();
-    let page = session_url.split('?').next().unwrap_or_default();
-    with_lessons(controller, format!("{page}{}", params::to_query_string(&params)))
+    with_lessons(&params, format!("{}{}", page_address(), params::to_query_string(&params)))
 }
 
 /// Entering or leaving a section makes a new entry in the history.
@@ -51,9 +50,9 @@ fn write_url(controller: &Controller, is_new_entry: bool) {
 }
 
 /// Ends an activity and shows a section. The playground in between gets no entry in the history.
-pub(crate) fn leave_for(controller: &Rc<Controller>, section: Section, leave: fn(&Rc<Controller>)) {
+pub(crate) fn leave_for(controller: &Rc<Controller>, section: Section) {
     push_history_entry();
-    leave(controller);
+    leave(controller, false);
     controller.dispatch(PageEvent::Section(section));
     write_url(controller, false);
 }
@@ -79,28 +78,55 @@ pub(crate) fn follow_address(controller: &Rc<Controller>) {
     if web_sys::window().and_then(|window| linked_fragment(&window)).is_some() {
         return;
     }
-    let Params { section, lesson, story, puzzle, logs, drill, options, .. } = shown_params();
-    if !logs.is_empty() {
-        store_logs(controller, logs);
+    let params = shown_params();
+    if !params.logs.is_empty() {
+        controller
+            .change_state(|it| Rc::make_mut(&mut it.session.params).logs.clone_from(&params.logs));
     }
-    if let Some(section) = section {
-        return open_section(controller, section);
+    match params.section {
+        Some(section) => open_section(controller, section),
+        None => open(controller, Link::from_params(&params)),
     }
-    close_library(controller);
-    if let Some(scene) = story {
-        return open_story(controller, scene);
-    }
-    if controller.state().activities.story.is_some() {
-        controller.change_state(|it| it.activities.story = None);
-        show_activity(controller, ActivityKind::Playground);
+}
+
+/// Opens what the address of a new page names. The front page leads to the lesson that was open last.
+pub(crate) fn open_first_address(controller: &Rc<Controller>) {
+    let params = (*controller.state().session.params).clone();
+    let place = controller.state().page.learner.progress.last_position.clone();
+    let link = match place.filter(|_| params.is_front_page) {
+        _ if params.is_attached => Link::Playground,
+        Some((lesson, step)) => Link::Lesson(LessonLink { lesson, step: Some(step) }),
+        None => Link::from_params(&params),
+    };
+    if link != Link::Playground {
+        return open(controller, link);
     }
 
-    let running_drill = session_owner(controller, ActivityKind::Drill).map(|it| it.id);
-    match (puzzle, lesson, drill) {
-        (Some(id), ..) => open_puzzle(controller, id),
-        (_, Some(link), _) => follow_lesson_link(controller, link),
-        (.., drill @ Some(_)) if drill == running_drill => resume_drill(controller),
-        (.., drill @ Some(_)) => request_drill(controller, drill, options.seed),
-        _ => show_activity(controller, ActivityKind::Playground),
+    offer_last_session(controller);
+    start_named_playground(controller, params.clone());
+    if params.drill.is_some() {
+        controller.dispatch(PageEvent::Open(Dialog::Linearizability));
+    } else if params.is_front_page && !params.course.is_empty() {
+        open_section(controller, Section::Lessons);
     }
+}
+
+/// Opens an activity from another part of the page, to which Back then returns. One drill of a series
+/// replaces the last.
+pub(crate) fn open_link(controller: &Rc<Controller>, link: Link) {
+    if !matches!(link, Link::Drill(_)) && !is_shown(controller, &link) {
+        push_history_entry();
+    }
+    open(controller, link);
+}
+
+pub(crate) fn open_section(controller: &Rc<Controller>, section: Section) {
+    if controller.refuse_if_attached() {
+        return;
+    }
+    controller.change_state(|it| {
+        Rc::make_mut(&mut it.page.learner).forget_finished_set(&Stores::of_browser())
+    });
+    controller.dispatch(PageEvent::Section(section));
+    follow_section(controller);
 }

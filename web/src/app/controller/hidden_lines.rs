@@ -2,7 +2,7 @@
 
 use super::Controller;
 use super::seek::{can_seek, seek_now, visit_moments};
-use crate::app::state::State;
+use crate::activity::state::State;
 use crate::browser::storage::Stores;
 use frame::session::{Moment, SessionInput};
 use frame::{FromLab, session};
@@ -36,16 +36,7 @@ impl State {
     fn plain_sight(&self, has_run: bool) -> PlainSight<'_> {
         let mut texts =
             Vec::from_iter(self.session.branches.revealing_entries.iter().map(String::as_str));
-        let mut steps = Vec::new();
-        if let Some(drill) = &self.activities.drill.drill {
-            texts.extend([drill.task.as_str(), &drill.solution]);
-            steps.push(&drill.step);
-        }
-        for step in self.activities.learning.shown_lesson().iter().flat_map(|it| &it.steps) {
-            texts.extend(step.solution.iter().map(String::as_str));
-            steps.push(&step.step);
-        }
-        texts.extend(steps.iter().flat_map(|it| &it.goals).map(|goal| goal.check.as_str()));
+        texts.extend(self.task_texts());
 
         let blocks = self.consoles().flat_map(|console| {
             console

@@ -4,15 +4,12 @@
 //! between could keep it from ever finishing. Input is queued instead and runs afterwards, in order.
 
 use super::Controller;
-use super::effects::send;
-use crate::activity::drill;
-use crate::activity::drill::update::DrillEvent;
+use super::effects::notify;
+use crate::activity::event::Signal;
 use crate::activity::guide::setup::SetupProgress;
-use crate::activity::lesson::Phase;
-use crate::activity::lesson::update::LessonEvent;
+use crate::activity::state::State;
 use crate::activity::update::Input;
 use crate::activity::workbench::terminal::TerminalEvent;
-use crate::app::state::State;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
 use gloo::timers::callback::Timeout;
@@ -35,39 +32,12 @@ pub(crate) struct InputQueue {
 }
 
 impl State {
-    /// The progress of the running set-up, if there is one.
-    pub(crate) fn setup_progress(&self) -> Option<SetupProgress> {
-        if self.session.fatal.is_some() {
-            return None;
-        }
-        if self.activities.drill.phase == drill::Phase::Preparing {
-            let done =
-                usize::from(self.activities.drill.has_session) + usize::from(self.session.ready);
-            return Some(SetupProgress { stage: 1, stages: 1, done, total: 3 });
-        }
-        self.activities
-            .learning
-            .setup_progress(self.session.ready)
-            .filter(|_| self.activities.learning.open)
-    }
-
     /// Whether input must wait.
     pub(crate) fn should_queue_input(&self) -> bool {
-        let is_moving = self.session.is_opening
+        let is_moving = self.session.is_waiting
             || self.session.seeking.is_some()
             || self.session.timeline.is_stepping_back;
         self.is_scripted() || (is_moving && self.session.fatal.is_none())
-    }
-
-    /// Whether a lesson or a drill is entering commands. Besides set-up, that covers the short start
-    /// of each step and the solution that "Show me" plays.
-    pub(crate) fn is_scripted(&self) -> bool {
-        let learning = &self.activities.learning;
-        let run = learning.active_run();
-        let is_playing =
-            run.phase == Phase::Preparing || (learning.demo_run.is_some() && run.is_playing());
-        let is_active = learning.shown_lesson().is_some();
-        self.setup_progress().is_some() || (is_active && is_playing && self.session.fatal.is_none())
     }
 }
 
@@ -101,12 +71,11 @@ pub(crate) fn is_holding_lines(controller: &Controller) -> bool {
     controller.queue.for_next_session.borrow().is_some()
 }
 
-/// Submits the kept lines if their session has been opened, and otherwise drops them.
-pub(crate) fn release_lines(controller: &Rc<Controller>, has_opened: bool) {
-    let lines = controller.queue.for_next_session.take().unwrap_or_default();
-    if !has_opened {
-        return reject_inputs(controller, lines);
-    }
+pub(crate) fn take_held_lines(controller: &Controller) -> Vec<(Input, Deferred)> {
+    controller.queue.for_next_session.take().unwrap_or_default()
+}
+
+pub(crate) fn submit_lines(controller: &Rc<Controller>, lines: Vec<(Input, Deferred)>) {
     for (input, deferred) in lines {
         deferred.resolve(&submit_input(controller, input).promise);
     }
@@ -140,6 +109,7 @@ pub(crate) fn queued_commands(controller: &Controller) -> Vec<String> {
 /// Drops the waiting input when its cluster is left, so that it cannot run on another one.
 pub(crate) fn discard_queued_input(controller: &Rc<Controller>) {
     reject_inputs(controller, controller.queue.inputs.take().into());
+    reject_inputs(controller, take_held_lines(controller));
 }
 
 fn reject_inputs(controller: &Rc<Controller>, inputs: Vec<(Input, Deferred)>) {
@@ -202,8 +172,8 @@ fn tick_setup_watchdog(
         // A hidden tab gets no frames, and set-up only advances with them.
         let document = web_sys::window().and_then(|window| window.document());
         // A seek, or the wait for a recorded command, is as long as the recording makes it.
-        let is_replaying = controller.state().session.seeking.is_some()
-            || controller.state().activities.learning.active_run().is_playing_script();
+        let is_replaying =
+            controller.state().session.seeking.is_some() || controller.state().is_playing_script();
         let is_stalled =
             now == before && !is_replaying && !document.is_some_and(|document| document.hidden());
         let stalled_s = if is_stalled { stalled_s + 1 } else { 0 };
@@ -222,9 +192,5 @@ fn tick_setup_watchdog(
 fn abandon_setup(controller: &Rc<Controller>) {
     let text =
         fill("Set-up stopped because it made no progress for {0} seconds.", &[&STALLED_MAX_S]);
-    if controller.state().activities.drill.phase == drill::Phase::Preparing {
-        send(controller, DrillEvent::Fail(text));
-    } else {
-        send(controller, LessonEvent::Fail(text));
-    }
+    notify(controller, Signal::Stalled(text));
 }

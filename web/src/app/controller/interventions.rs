@@ -4,7 +4,7 @@ use super::Controller;
 use super::effects::notify;
 use super::idle::record_activity;
 use super::input_queue::submit_input;
-use crate::activity::lesson::update::LessonEvent;
+use crate::activity::event::Signal;
 use crate::activity::update::Input;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::terminal::TerminalEvent;
@@ -31,7 +31,7 @@ pub(super) fn play(controller: &Rc<Controller>, command: Command) -> Deferred {
     controller.dispatch(Event::Replay(ReplayEvent::UserActed));
     let (call, deferred) = controller.register_call();
     controller.dispatch(TerminalEvent::ActionSent { call, line: line.clone() });
-    notify(controller, LessonEvent::Attempt(line));
+    notify(controller, Signal::Attempt(line));
     controller.connection.send(&ToLab::Input { call, input: SessionInput::Intervention(command) });
     deferred
 }

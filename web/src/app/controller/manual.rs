@@ -12,11 +12,10 @@ use crate::views::board::BoardEvent;
 use frame::board::{Command, Refusal, Rule};
 use frame::{Action, ToLab};
 use std::rc::Rc;
-use yew::Callback;
 
 /// Plays a command. A refusal is shown as a notice. A click on a position that is about to change,
 /// such as the second half of a double click, is ignored.
-pub(crate) fn send_command(controller: &Rc<Controller>, command: Command) {
+fn send_command(controller: &Rc<Controller>, command: Command) {
     if controller.state().should_queue_input() {
         return;
     }
@@ -33,7 +32,7 @@ pub(crate) fn send_command(controller: &Rc<Controller>, command: Command) {
 }
 
 /// Takes the last move back. It leaves no branch behind.
-pub(crate) fn undo(controller: &Rc<Controller>) {
+fn undo(controller: &Rc<Controller>) {
     let state = controller.state().clone();
     let last = state.session.board.position.as_ref().and_then(|it| it.board.moves.last());
     let moment = last.and_then(|played| played.moment_before(state.session.branches.log()));
@@ -53,7 +52,7 @@ pub(crate) fn undo(controller: &Rc<Controller>) {
 }
 
 /// Time runs for the terminal's commands, but the members' clocks stand still in either case.
-pub(crate) fn choose_board(controller: &Rc<Controller>, is_chosen: bool) {
+fn choose_board(controller: &Rc<Controller>, is_chosen: bool) {
     controller.dispatch(Event::ChooseBoard(is_chosen));
     controller.act_without_echo(if is_chosen { Action::Hold } else { Action::Play });
 }
@@ -69,7 +68,7 @@ pub(crate) fn set_manual_mode(controller: &Rc<Controller>, is_on: bool) {
 }
 
 /// Switches the rules on again, one after the other.
-pub(crate) fn restore_rules(controller: &Rc<Controller>, mut rules: Vec<Rule>) {
+fn restore_rules(controller: &Rc<Controller>, mut rules: Vec<Rule>) {
     let Some(rule) = rules.pop() else { return controller.act_without_echo(Action::Play) };
     let (call, deferred) = controller.register_call();
     controller
@@ -79,13 +78,16 @@ pub(crate) fn restore_rules(controller: &Rc<Controller>, mut rules: Vec<Rule>) {
     when_settled(&deferred.promise, move |_| restore_rules(&controller, rules.clone()));
 }
 
-pub(crate) fn board_callback(controller: &Rc<Controller>) -> Callback<BoardEvent> {
-    let controller = Rc::clone(controller);
-    Callback::from(move |event| match event {
-        BoardEvent::Play(played) => send_command(&controller, Command::Move(played)),
-        BoardEvent::Undo => undo(&controller),
-        BoardEvent::Hide => choose_board(&controller, false),
-    })
+pub(super) fn handle_board_event(controller: &Rc<Controller>, event: BoardEvent) {
+    match event {
+        BoardEvent::Play(played) => send_command(controller, Command::Move(played)),
+        BoardEvent::Command(command) => send_command(controller, command),
+        BoardEvent::Undo => undo(controller),
+        BoardEvent::Hide => choose_board(controller, false),
+        BoardEvent::Show => choose_board(controller, true),
+        BoardEvent::LeaveManualMode => set_manual_mode(controller, false),
+        BoardEvent::RestoreRules(rules) => restore_rules(controller, rules),
+    }
 }
 
 fn show_refusal(controller: &Rc<Controller>, call: u64, english: String) {

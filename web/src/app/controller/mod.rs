@@ -4,62 +4,53 @@
 //! sees it at once. Components see it at the next animation frame, which is also when the next
 //! frame is requested from the worker.
 
-mod activities;
 pub(crate) mod address;
-pub(crate) mod drill;
 pub(crate) mod effects;
-pub(crate) mod exam;
 pub(crate) mod handle;
 pub(crate) mod hidden_lines;
 pub(crate) mod idle;
 pub(crate) mod input_queue;
 mod interventions;
-pub(crate) mod lesson;
 pub(crate) mod manual;
 pub(crate) mod new_cluster;
 pub(crate) mod other_cluster;
 mod prepared;
-pub(crate) mod puzzle;
 pub(crate) mod replay;
 pub(crate) mod reports;
 pub(crate) mod requests;
-pub(crate) mod scenario;
 pub(crate) mod second_module;
 pub(crate) mod seek;
-pub(crate) mod sessions;
 pub(crate) mod settlement;
-pub(crate) mod story;
 pub(crate) mod switch;
 pub(crate) mod throttle;
 pub(crate) mod timeline;
 
-use super::share::save::offer_last_session;
 use super::share::{LogChange, ShareState, handle_log_change, open_session, session_to_open};
-use super::state::State;
 use crate::activity::event::SessionEvent;
-use crate::activity::lesson::update::LessonEvent;
+use crate::activity::event::Signal;
+use crate::activity::state::State;
 use crate::activity::update::Input;
+use crate::activity::workbench::library::{self, Resource};
 use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::activity::workbench::{BenchmarkState, Event, settings};
+use crate::browser::fetch::fetch_bytes;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
-use crate::session::conductor::Conductor;
-use crate::session::connection::{Connection, Session};
+use crate::browser::site::page_address;
+use crate::session::connection::Connection;
 use crate::session::params::Params;
 use crate::session::query::Query;
 use crate::session::replay::ReplayEvent;
 use crate::session::{HOST, conductor, params};
+use effects::EventQueue;
 use effects::notify;
 use frame::{Action, FromLab, ProcessAction, ToLab, session};
 use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use idle::{enter_idle_if_due, record_activity};
 use input_queue::{InputQueue, poll_setup, submit_input};
-use lesson::fetch_lesson_index;
-use new_cluster::{
-    prepare_startup_script, reload_with_profile, show_scene_highlights, start_named_scene,
-};
+use new_cluster::{reload_with_profile, show_scene_highlights};
 use replay::advance_replay;
 use requests::upload_now;
 use second_module::Loader;
@@ -67,15 +58,12 @@ use seek::{on_seek_finished, recover_from_trap, seek_time};
 use settlement::Settlement;
 use std::cell::{Cell, Ref, RefCell};
 use std::rc::Rc;
-use switch::{Switcher, activity_params, fail_suspended, handle_suspended_message};
+use switch::{Switcher, fail_suspended, handle_suspended_message};
 use throttle::RenderThrottle;
 use timeline::{begin_step_back, refresh_overview, resume_after_seek};
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use yew::platform::spawn_local;
-
-/// The number of the session that the page began with.
-const FIRST_SESSION: u64 = 1;
 
 /// The delay before a changed history is saved.
 const SAVE_DELAY_MS: u32 = 1000;
@@ -85,6 +73,9 @@ pub(crate) struct Controller {
     pub(crate) connection: Connection,
     pub(crate) switcher: Switcher,
     last_session: Cell<u64>,
+    /// The number of the session that has taken the worker of `boot.js`.
+    boot_session: Cell<u64>,
+    events: EventQueue,
     pub(super) load_second_module: Loader,
     pub(crate) lazy_functions: Cell<Option<crate::app::controller::second_module::LazyFunctions>>,
     /// Pending calls.
@@ -125,11 +116,17 @@ struct PendingCall {
 
 impl Controller {
     pub(crate) fn new(params: Params, load_second_module: Loader) -> Rc<Controller> {
+        // It stands in for the activity that the parameters name, until that is opened.
+        let mut state = State::new(params);
+        state.session.is_waiting = true;
+
         Rc::new(Controller {
-            state: RefCell::new(State::new(params)),
+            state: RefCell::new(state),
             connection: Connection::default(),
             switcher: Switcher::default(),
             last_session: Cell::new(0),
+            boot_session: Cell::new(0),
+            events: EventQueue::default(),
             load_second_module,
             lazy_functions: Cell::new(None),
             pending_calls: RefCell::default(),
@@ -156,7 +153,7 @@ impl Controller {
     pub(crate) fn connect(self: &Rc<Self>) {
         let controller = Rc::clone(self);
         let callback = Closure::<dyn Fn(String)>::new(move |text: String| {
-            controller.fail_session(FIRST_SESSION, text)
+            controller.fail_session(controller.boot_session.get(), text)
         });
         conductor::on_failure(callback.as_ref().unchecked_ref());
         // It must live as long as the page.
@@ -164,71 +161,41 @@ impl Controller {
         if let Some(text) = conductor::early_failure() {
             return self.fail_session(0, text);
         }
-        let worker = match conductor::boot_worker() {
-            Ok(worker) => worker,
+        match conductor::boot_worker() {
+            Ok(worker) => self.switcher.boot_worker.replace(Some(worker)),
             Err(text) => return self.fail_session(0, text),
         };
-        if self.state().session.params.is_attached {
-            self.start_session(worker);
-            return;
-        }
+
+        let params = Rc::clone(&self.state().session.params);
+        self.switcher.playground.replace((params.options.clone(), None));
         // The tab's stored session is from before the story, and is offered after it.
-        match session_to_open().filter(|_| self.state().session.params.story.is_none()) {
-            Some(source) => drop(open_session(self, source, Some(worker))),
-            None => self.start_from_url(worker),
+        match session_to_open().filter(|_| params.story.is_none() && !params.is_attached) {
+            Some(source) => drop(open_session(self, source, true)),
+            None => address::open_first_address(self),
         }
     }
 
-    /// Starts a new session with the URL's options or scene.
-    pub(crate) fn start_from_url(self: &Rc<Self>, worker: web_sys::Worker) {
-        offer_last_session(self);
-        let scene = self.state().session.params.scene.clone();
-        match scene {
-            Some(scene) => start_named_scene(self, scene.name.clone(), worker),
-            None => drop(self.start_session(worker)),
+    fn next_session_number(&self) -> u64 {
+        self.last_session.set(self.last_session.get() + 1);
+        self.last_session.get()
+    }
+
+    /// Calls `then` once the download has ended, or at once if there is no need for one.
+    pub(crate) fn load(
+        self: &Rc<Self>,
+        resource: Resource,
+        then: impl Fn(&Rc<Controller>) + 'static,
+    ) {
+        if (resource.is_loaded)(&self.state().page.library) {
+            return then(self);
         }
-    }
-
-    /// Takes over a worker and starts a session with the state's parameters.
-    pub(crate) fn start_session(self: &Rc<Self>, worker: web_sys::Worker) -> u64 {
-        let number = self.attach_worker(worker);
-        self.start_cluster();
-        number
-    }
-
-    /// Makes a worker the page's conductor, and returns the new session's number.
-    pub(crate) fn attach_worker(self: &Rc<Self>, worker: web_sys::Worker) -> u64 {
-        let number = self.last_session.get() + 1;
-        self.last_session.set(number);
         let controller = Rc::clone(self);
-        let conductor = Conductor::new(worker, move |message| match message {
-            Ok(message) => controller.handle_message(number, message),
-            Err(text) => controller.fail_session(number, text),
+        let then = Rc::new(then);
+        fetch_bytes(resource.source, None, move |bytes| {
+            controller
+                .change_state(|it| (resource.store)(Rc::make_mut(&mut it.page.library), bytes));
+            then(&controller);
         });
-        *self.connection.session.borrow_mut() =
-            Some(Session { number, conductor, is_frame_pending: false });
-        self.schedule_redraw();
-        number
-    }
-
-    /// Sends the conductor its first message for a new cluster.
-    pub(crate) fn start_cluster(self: &Rc<Self>) {
-        let (options, workers) = {
-            let state = self.state.borrow();
-            (state.session.params.options.clone(), state.session.params.workers)
-        };
-        let opening = prepare_startup_script(self);
-        self.connection.send(&ToLab::Start { options, workers, opening });
-        self.request_frame();
-    }
-
-    /// Detaches and returns the active session.
-    pub(crate) fn take_session(&self) -> Option<Session> {
-        self.connection.session.borrow_mut().take()
-    }
-
-    pub(crate) fn set_session(&self, session: Session) {
-        *self.connection.session.borrow_mut() = Some(session);
     }
 
     pub(crate) fn replace_state(&self, state: State) -> State {
@@ -312,14 +279,12 @@ impl Controller {
 
     /// Shows a notice in the banner, unless it is there already.
     pub(crate) fn show_notice(self: &Rc<Self>, text: String) {
-        if !self.state().page.notices.contains(&text) {
-            self.dispatch(PageEvent::Notice(text));
-        }
+        self.dispatch(PageEvent::Notice(text));
     }
 
     /// Performs a click's action and echoes its command in the console.
     pub(crate) fn submit_action(self: &Rc<Self>, action: Action) -> Deferred {
-        notify(self, LessonEvent::ActionChosen(action.clone()));
+        notify(self, Signal::ActionChosen(action.clone()));
         let resumes = !action.is_about_time();
         let deferred = submit_input(self, Input::Action(action));
         if resumes {
@@ -351,7 +316,7 @@ impl Controller {
     }
 
     fn exec_now(self: &Rc<Self>, host: &str, line: String) -> Deferred {
-        if !self.state().offers_explanations() && crate::app::state::explanation::asks_why(&line) {
+        if !self.state().offers_explanations() && crate::activity::explanation::asks_why(&line) {
             let text = fill("The lab does not explain this task while you work on it.", &[]);
             let refused = Deferred::new();
             refused.reject(&text);
@@ -362,7 +327,7 @@ impl Controller {
         self.dispatch(Event::Replay(ReplayEvent::UserActed));
         let (call, deferred) = self.register_call();
         self.dispatch(TerminalEvent::LineSent { call, host: host.into(), line: line.clone() });
-        notify(self, LessonEvent::Attempt(line.clone()));
+        notify(self, Signal::Attempt(line.clone()));
         self.connection.send(&ToLab::Exec { call, host: host.into(), line });
         deferred
     }
@@ -377,7 +342,7 @@ impl Controller {
         }));
         let (call, deferred) = self.register_call();
         self.dispatch(TerminalEvent::ActionSent { call, line: action.as_command() });
-        notify(self, LessonEvent::Attempt(action.as_command()));
+        notify(self, Signal::Attempt(action.as_command()));
         self.send_action(call, action);
         deferred
     }
@@ -472,10 +437,7 @@ impl Controller {
 
     /// The URL that starts the same session.
     pub(crate) fn session_url(&self) -> String {
-        let location = web_sys::window().map(|w| w.location());
-        let origin = location.as_ref().and_then(|l| l.origin().ok()).unwrap_or_default();
-        let path = location.and_then(|l| l.pathname().ok()).unwrap_or_default();
-        format!("{origin}{path}{}", params::to_query_string(&activity_params(self)))
+        format!("{}{}", page_address(), params::to_query_string(&self.state().params()))
     }
 
     /// Allocates a call whose answer settles a promise.
@@ -530,7 +492,7 @@ impl Controller {
             self.run_line(host, "exit".into());
         }
         if let FromLab::Download { name, content } = &message
-            && crate::app::library::course::allows_download(self, name)
+            && allows_download(self, name)
         {
             crate::browser::files::download(name, content);
         }
@@ -560,7 +522,7 @@ impl Controller {
         if is_ready {
             show_scene_highlights(self);
             // The welcome strip needs it, but it must not delay the first election.
-            fetch_lesson_index(self);
+            self.load(library::INDEX, |_| {});
         }
         notify(self, event);
         refresh_overview(self);
@@ -572,7 +534,6 @@ impl Controller {
 
     fn apply_settlement(&self, answer: Settlement, calls: Vec<u64>) {
         match answer {
-            Settlement::Ready if self.state().activities.drill.resume_target.is_some() => {}
             Settlement::Ready => self.ready.resolve(&JsValue::UNDEFINED),
             Settlement::Settle { call, value } => {
                 for call in calls.into_iter().chain([call]) {
@@ -595,7 +556,7 @@ impl Controller {
 
     /// Handles a fatal error in session `number`.
     fn fail_session(self: &Rc<Self>, number: u64, text: String) {
-        if number <= FIRST_SESSION {
+        if number == self.boot_session.get() {
             self.ready.reject(&text);
         }
         if number == self.connection.session_number() || number == 0 {
@@ -677,4 +638,13 @@ impl Controller {
                 .send(&ToLab::WantFrame { at_rest: self.state.borrow().should_skip_animation() });
         }
     }
+}
+
+/// Whether `lab download` may save a file. A course's set-up script can run it unasked.
+fn allows_download(controller: &Controller, name: &str) -> bool {
+    if controller.state().session.params.course.is_empty() {
+        return true;
+    }
+    let question = fill("Save {0} from this course on your computer?", &[&name]);
+    web_sys::window().is_some_and(|window| window.confirm_with_message(&question).unwrap_or(false))
 }

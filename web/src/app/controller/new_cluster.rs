@@ -6,79 +6,81 @@
 use super::Controller;
 use super::address::update_url;
 use super::input_queue::discard_queued_input;
-use super::lesson::{open_highlighted_tab, with_lesson_index};
-use super::switch::{activity_params, current_activity, start_activity};
-use crate::activity::lesson::timed::is_timed;
+use super::switch::start_cluster;
+use crate::activity::link::Link;
+use crate::activity::state::State;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::library::{self, downloaded};
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::activity::workbench::terminal::TerminalEvent;
-use crate::activity::{Activity, ActivityKind};
 use crate::app::share::save::{offer_last_playground, offer_way_back};
-use crate::app::state::State;
 use crate::browser::dom::element_by_selector;
 use crate::browser::language::fill;
 use crate::session::params;
 use crate::session::params::Params;
 use draw::texts;
-use frame::{HighlightTarget, OpeningScript, Scene};
+use frame::{HighlightTarget, Scene};
 use std::rc::Rc;
 
 const PAPER_SCRIPT: &str = "lab rule off pre-vote; lab rule off check-quorum";
 
-/// Loads the scene named in the URL and starts its session, or the default session if that
-/// fails.
-pub(crate) fn start_named_scene(
+/// Calls `then` with the parameters and their scene, of which they have only the name. Without such a
+/// scene, it gets the error too. It is not called if another session is shown by then.
+pub(super) fn with_named_scene(
     controller: &Rc<Controller>,
-    name: String,
-    worker: web_sys::Worker,
+    params: Params,
+    then: impl Fn(&Rc<Controller>, Params, Option<String>) + 'static,
 ) {
-    let handle = Rc::clone(controller);
-    with_lesson_index(controller, move |index| {
-        let scene = index.and_then(|index| {
+    let Some(name) = params.scene.as_ref().map(|it| it.name.clone()) else {
+        return then(controller, params, None);
+    };
+    let session = controller.connection.session_number();
+    controller.load(library::INDEX, move |controller| {
+        let library = Rc::clone(&controller.state().page.library);
+        let scene = downloaded(&library.index).and_then(|index| {
             let names: Vec<&str> = index.scenes.iter().map(|s| s.name.as_str()).collect();
             let text = texts("There is no scene {0}. The scenes are: {1}.");
             let unknown = fill(text, &[&name, &names.join(", ")]);
             index.scenes.iter().find(|scene| scene.name == name).cloned().ok_or(unknown)
         });
-        let params = (*handle.state().session.params).clone();
-        let (params, warning) = match scene {
-            Ok(scene) => (scene_params(params, scene), None),
-            Err(text) => (Params { scene: None, ..params }, Some(text)),
-        };
-        let state = State::new(params).with_page_state(&handle.state());
-        handle.replace_state(state);
-        warning.into_iter().for_each(|text| handle.dispatch(PageEvent::Notice(text)));
-        handle.start_session(worker.clone());
+        match scene {
+            _ if controller.connection.session_number() != session => {}
+            Ok(scene) => then(controller, scene_params(params.clone(), scene), None),
+            Err(text) => then(controller, Params { scene: None, ..params.clone() }, Some(text)),
+        }
     });
 }
 
-/// The script to run at session start. Its console block is added immediately.
-pub(crate) fn prepare_startup_script(controller: &Rc<Controller>) -> Option<OpeningScript> {
-    // A timed lesson must begin just like the scene in which it was recorded.
-    let lesson = controller.state().activities.learning.lesson.clone().filter(|it| is_timed(it));
-    if let Some(lesson) =
-        lesson.filter(|_| current_activity(controller).kind == ActivityKind::Lesson)
-    {
-        let script = Scene { script: lesson.start.join("\n"), ..Scene::default() }.opening()?;
-        return Some(OpeningScript { call: controller.connection.next_call_id(), script });
-    }
+/// Starts the playground of a URL, or the default one if its scene cannot be loaded.
+pub(super) fn start_named_playground(controller: &Rc<Controller>, params: Params) {
+    with_named_scene(controller, params, |controller, params, error| {
+        start_playground(controller, params);
+        if let Some(text) = error {
+            controller.show_notice(text);
+        }
+    });
+}
 
-    let params = Rc::clone(&controller.state().session.params);
-    let is_paper = params.is_paper && current_activity(controller).kind == ActivityKind::Playground;
-    let paper = is_paper.then(|| Scene { script: PAPER_SCRIPT.into(), ..Scene::default() }.into());
-    let scene = params.scene.clone().or(paper)?;
-    let script = scene.opening()?;
-    let call = controller.connection.next_call_id();
-    controller.dispatch(TerminalEvent::ActionSent { call, line: scene.script.clone() });
-    Some(OpeningScript { call, script })
+/// The console's first block is the script of the scene.
+pub(super) fn start_playground(controller: &Rc<Controller>, params: Params) {
+    let paper =
+        params.is_paper.then(|| Scene { script: PAPER_SCRIPT.into(), ..Scene::default() }.into());
+    let scene: Option<Rc<Scene>> = params.scene.clone().or(paper);
+    let script = scene.as_ref().and_then(|it| it.opening());
+    let line = scene.filter(|_| script.is_some()).map(|it| it.script.clone());
+
+    let call = start_cluster(controller, State::new(Link::Playground.to_params(&params)), script);
+    if let Some(line) = line {
+        controller.dispatch(TerminalEvent::ActionSent { call, line });
+    }
 }
 
 /// Once the session is ready, shows the tab and member that the scene is about.
 pub(crate) fn show_scene_highlights(controller: &Rc<Controller>) {
     let Some(scene) = controller.state().session.params.scene.clone() else { return };
     let is_typing = element_by_selector("#console-input:focus").is_some();
-    open_highlighted_tab(controller, &scene.picture);
+    controller.change_state(|state| state.show_highlights(&scene.picture));
     // On a small screen, the tab would take the terminal's place.
     if is_typing && controller.state().has_small_screen() {
         controller.dispatch(Event::Show(Pane::Console));
@@ -103,12 +105,7 @@ pub(crate) fn confirm_end_session(controller: &Controller, question: &str) -> bo
         "Leave the exam for a new cluster? Your work in the exam is kept, and its clock keeps running.",
         &[],
     );
-    let is_exam = controller
-        .state()
-        .activities
-        .learning
-        .lesson_and_step()
-        .is_some_and(|it| it.0.starts_with("exam."));
+    let is_exam = controller.state().is_exam();
     let question = if is_exam { &leaves_exam } else { question };
     let agrees = |w: web_sys::Window| w.confirm_with_message(question).unwrap_or(true);
     !is_used || web_sys::window().is_some_and(agrees)
@@ -152,11 +149,9 @@ pub(super) fn replace_cluster(controller: &Rc<Controller>, params: Params) {
     offer_way_back(controller, None);
     controller.dispatch(PageEvent::Open(Dialog::None));
     discard_queued_input(controller);
-    match start_activity(controller, Activity::default(), Params { is_front_page: false, ..params })
-    {
-        Ok(_) => update_url(controller),
-        Err(text) => controller.dispatch(PageEvent::Notice(text)),
-    }
+    start_playground(controller, Params { is_front_page: false, ..params });
+    controller.change_state(State::show_activity);
+    update_url(controller);
     offer_last_playground(controller);
 }
 
@@ -186,7 +181,7 @@ pub(crate) fn switch_profile(controller: &Rc<Controller>, profile: &str) -> bool
 
 pub(crate) fn reload_with_profile(controller: &Controller, profile: &str) {
     controller.state().page.settings.with_profile(profile).save();
-    let mut params = activity_params(controller);
+    let mut params = controller.state().params();
     params.options.profile = profile.into();
     // Lessons and scenes fix their profile, so switching leaves them.
     (params.lesson, params.scene) = (None, None);

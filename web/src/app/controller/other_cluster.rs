@@ -1,11 +1,11 @@
 //! Opens the cluster that a tip or a view offers, and leads back to the one that was left.
 
 use super::Controller;
-use super::lesson::with_lesson_index;
 use super::new_cluster::{replace_cluster, scene_params};
 use super::requests::focus_console;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::library::{self, downloaded};
 use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::terminal::{OfferedLine, TerminalEvent};
 use crate::app::share::save::{go_back, leads_back_to, offer_way_back, way_back_here};
@@ -51,8 +51,9 @@ pub(crate) fn open_other_cluster(
         });
     }
     let session = controller.connection.session_number();
-    with_lesson_index(controller, move |index| {
-        let scene = index.and_then(|index| {
+    controller.load(library::INDEX, move |_| {
+        let library = Rc::clone(&handle.state().page.library);
+        let scene = downloaded(&library.index).and_then(|index| {
             let found = index.scenes.iter().find(|scene| scene.name == name).cloned();
             found.ok_or_else(|| fill("This site does not have the scene {0}.", &[&name]))
         });

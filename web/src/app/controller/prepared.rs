@@ -4,8 +4,9 @@
 //! lease expires while it waits.
 
 use super::Controller;
+use crate::activity::state::State;
+use crate::activity::update::Start;
 use crate::activity::workbench::Event;
-use crate::app::state::State;
 use crate::session::HOST;
 use crate::session::conductor::{Conductor, spawn};
 use crate::session::connection::Session;
@@ -17,16 +18,16 @@ use std::rc::Rc;
 pub(crate) struct PreparedSession {
     pub(crate) session: Session,
     pub(crate) state: State,
-    setup: String,
-    /// The call of the set-up, or 0 before it has begun.
-    pub(crate) setup_call: u64,
+    cluster: Start,
+    /// The call of the set-up, once that has begun.
+    pub(crate) setup_call: Option<u64>,
     pub(crate) is_set_up: bool,
 }
 
 impl PreparedSession {
     fn send(&self, message: &ToLab) {
         // A dead worker is reported through its error event.
-        let _ = self.session.conductor.send(message);
+        let _ = self.session.conductor.as_ref().map(|it| it.send(message));
     }
 
     /// Time advances only while frames are requested.
@@ -44,11 +45,11 @@ impl PreparedSession {
             FromLab::Ready => {
                 let action = Action::Speed { value: Speed::Max };
                 self.send(&ToLab::Act { call: next_call(), action });
-                self.setup_call = next_call();
-                let input = SessionInput::setup(HOST.into(), self.setup.clone());
-                self.send(&ToLab::Input { call: self.setup_call, input });
+                let call = *self.setup_call.insert(next_call());
+                let input = SessionInput::setup(HOST.into(), self.cluster.setup.clone());
+                self.send(&ToLab::Input { call, input });
             }
-            FromLab::Done { call, .. } if *call == self.setup_call => {
+            FromLab::Done { call, .. } if Some(*call) == self.setup_call => {
                 self.is_set_up = true;
                 for action in [Action::Speed { value: Speed::default() }, Action::Hold] {
                     self.send(&ToLab::Act { call: next_call(), action });
@@ -61,15 +62,16 @@ impl PreparedSession {
 }
 
 impl Controller {
-    /// Starts a cluster and runs the hidden line `setup` on it, unless that is under way already.
-    pub(crate) fn prepare_session(self: &Rc<Self>, params: Params, setup: String) {
-        if let Some(prepared) = self.take_prepared(&params, &setup) {
+    /// Starts a cluster and runs its set-up, unless that is under way already.
+    pub(crate) fn prepare_session(self: &Rc<Self>, cluster: Start) {
+        if let Some(prepared) = self.take_prepared(&cluster) {
             return *self.prepared.borrow_mut() = Some(prepared);
         }
         // If there is no worker now, the drill reports that when it starts.
         let Ok(worker) = spawn("conductor") else { return };
-        let number = self.last_session.get() + 1;
-        self.last_session.set(number);
+        let number = self.next_session_number();
+        let params =
+            Params { options: cluster.options.clone(), ..(*self.state().session.params).clone() };
 
         let controller = Rc::clone(self);
         let conductor = Conductor::new(worker, move |message| {
@@ -93,10 +95,10 @@ impl Controller {
             opening: None,
         };
         let mut prepared = PreparedSession {
-            session: Session { number, conductor, is_frame_pending: false },
+            session: Session { number, conductor: Some(conductor), is_frame_pending: false },
             state: State::new(params),
-            setup,
-            setup_call: 0,
+            cluster,
+            setup_call: None,
             is_set_up: false,
         };
         prepared.send(&start);
@@ -105,10 +107,7 @@ impl Controller {
     }
 
     /// The prepared session, if it has these options and this set-up. Any other is ended.
-    pub(crate) fn take_prepared(&self, params: &Params, setup: &str) -> Option<PreparedSession> {
-        self.prepared.take().filter(|it| {
-            let session = &it.state.session;
-            session.params.options == params.options && it.setup == setup && session.fatal.is_none()
-        })
+    pub(crate) fn take_prepared(&self, cluster: &Start) -> Option<PreparedSession> {
+        self.prepared.take().filter(|it| it.cluster == *cluster && it.state.session.fatal.is_none())
     }
 }

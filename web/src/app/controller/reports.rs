@@ -1,7 +1,7 @@
 //! Queries the reports that several components read. Frames do not carry them.
 
 use super::Controller;
-use crate::app::state::State;
+use crate::activity::state::State;
 use crate::session::handle::SessionOwner;
 use crate::session::poll::{Schedule, poll};
 use crate::session::query::Membership;

@@ -3,11 +3,11 @@
 use super::Controller;
 use super::effects::{notify, send};
 use super::idle::record_activity;
+use super::input_queue::has_queued_input;
 use super::input_queue::submit_input;
 use super::seek::{can_seek, seek, seek_time, visit};
-use crate::activity::drill::update::DrillEvent;
 use crate::activity::event::ActivityEvent;
-use crate::activity::lesson::update::LessonEvent;
+use crate::activity::event::Signal;
 use crate::activity::update::Input;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
@@ -65,13 +65,18 @@ impl Controller {
         let command =
             submit_input(self, Input::Line { host: host.to_string(), line: line.clone() });
         submit_input(self, Input::ResumeAfterSeek);
-        notify(self, LessonEvent::LineEntered(line));
+        notify(self, Signal::LineEntered(line));
         Some(command)
     }
 
     /// Returns true if the open lesson takes the line as its next command, and enters it itself.
     pub(super) fn follow_script(self: &Rc<Self>, line: &str) -> bool {
-        self.lazy_functions.get().is_some_and(|code| (code.follow_script)(self, line))
+        let code = self.lazy_functions.get().filter(|_| !has_queued_input(self));
+        let is_next = code.is_some_and(|code| (code.is_next_in_script)(&self.state(), line));
+        if is_next {
+            send(self, Signal::FollowScript);
+        }
+        is_next
     }
 }
 
@@ -192,8 +197,8 @@ impl TerminalOwner for Controller {
         let host = self.active_host();
         let settings = self.state().page.settings;
         match request {
-            TerminalRequest::Enter(line) if line.is_empty() && self.state().awaits_next_drill() => {
-                send(&self, DrillEvent::EmptyLine)
+            TerminalRequest::Enter(line) if line.is_empty() && self.state().takes_empty_line() => {
+                send(&self, Signal::EmptyLine)
             }
             TerminalRequest::Enter(line) => self.enter(&host, line),
             TerminalRequest::Offer(Offer { line, cluster: None }) => {

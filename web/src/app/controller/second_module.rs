@@ -2,7 +2,12 @@
 //! runs or the user opens something that needs it.
 
 use super::Controller;
-use crate::activity::event::ActivityEvent;
+use super::effects::notify;
+use crate::activity::event::Signal;
+use crate::activity::handle::ActivityHandle;
+use crate::activity::learner::LearnerEvent;
+use crate::activity::state::State;
+use crate::activity::workbench::library::{self, Resource};
 use crate::activity::workbench::page::PageEvent;
 use crate::app::share::Source;
 use crate::app::share::save::save_session;
@@ -17,17 +22,13 @@ pub(crate) type Loader = fn() -> std::pin::Pin<Box<dyn Future<Output = LazyFunct
 /// The functions in the second module that the first one calls.
 #[derive(Clone, Copy)]
 pub(crate) struct LazyFunctions {
-    pub(crate) open: fn(&Rc<Controller>, Source, Option<web_sys::Worker>) -> Deferred,
+    pub(crate) open: fn(&Rc<Controller>, Source, bool) -> Deferred,
     pub(crate) encode_link: fn(&session_format::Session) -> String,
-    pub(crate) handle_event: fn(&Rc<Controller>, ActivityEvent),
-    pub(crate) fetch_awaited_lesson: fn(&Rc<Controller>, Option<String>),
+    pub(super) run_events: fn(&Rc<Controller>),
     pub(crate) switch_course_language: fn(&Rc<Controller>),
-    pub(crate) on_lesson_shown: fn(&Rc<Controller>, bool),
-    pub(crate) follow_script: fn(&Rc<Controller>, &str) -> bool,
-    pub(crate) press_primary: fn(&Rc<Controller>),
-    pub(crate) continue_learning: fn(&Rc<Controller>),
-    pub(crate) show_story_moment: fn(&Rc<Controller>),
-    pub(crate) start_puzzle: fn(&Rc<Controller>),
+    pub(super) is_next_in_script: fn(&State, &str) -> bool,
+    /// The handle through which the places act.
+    pub(crate) activity: fn(&Rc<Controller>) -> ActivityHandle,
     pub(crate) set_manual_mode: fn(&Rc<Controller>, bool),
     /// Restores what was active at the last page load.
     restore: fn(&Rc<Controller>),
@@ -41,26 +42,38 @@ impl LazyFunctions {
         LazyFunctions {
             open: crate::app::share::open::open,
             encode_link: session_format::link::encode,
-            handle_event: super::effects::handle_event,
-            fetch_awaited_lesson: super::lesson::fetch_awaited_lesson,
-            switch_course_language: super::lesson::switch_course_language,
-            on_lesson_shown: super::lesson::on_lesson_shown,
-            follow_script: super::lesson::follow_script,
-            press_primary: super::activities::press_primary,
-            continue_learning: crate::app::library::continue_learning,
-            show_story_moment: super::story::show_story_moment,
-            start_puzzle: super::puzzle::start_puzzle,
+            run_events: super::effects::run_events,
+            switch_course_language,
+            is_next_in_script: State::is_next_in_script,
+            activity: Controller::activity,
             set_manual_mode: crate::app::controller::manual::set_manual_mode,
             restore: |controller| {
-                crate::app::classroom::restore_assignment(controller);
-                super::exam::find_running_exam(controller);
-                crate::app::presenting::restore_presentation(controller);
-                crate::app::demonstration::restore_editor(controller);
+                let page = &controller.activity();
+                page.send(LearnerEvent::Restore);
+                crate::place::classroom::restore_assignment(page);
+                crate::place::presenting::restore_presentation(page);
+                crate::place::demonstration::restore_editor(page);
             },
             build_replay: crate::session::replay::build_replay,
             draw_attached: draw::external_clients::draw,
         }
     }
+}
+
+/// Downloads the index and any loaded catalogue again, since they have only one translation.
+fn switch_course_language(controller: &Rc<Controller>) {
+    controller.load(Resource { is_loaded: |_| false, ..library::INDEX }, |controller| {
+        let catalogue = Resource { is_loaded: |it| it.catalogue().is_none(), ..library::CATALOGUE };
+        controller.load(catalogue, |controller| notify(controller, Signal::LanguageChanged));
+    });
+}
+
+/// Calls one of the second module's functions with the page's handle.
+pub(crate) fn with_handle(
+    controller: &Rc<Controller>,
+    then: impl FnOnce(&ActivityHandle) + 'static,
+) {
+    with_second_module(controller, |controller, code| then(&(code.activity)(controller)));
 }
 
 /// Calls `then` once the second module has loaded.

@@ -1,19 +1,21 @@
 //! Moves the session to another moment or branch, and opens a recorded session.
 
 use super::Controller;
-use super::drill::adopt_drill_session;
+use super::effects::notify;
 use super::idle::record_activity;
-use super::lesson::{adopt_lesson_session, fetch_lesson, with_lesson_index};
-use super::switch::{notify_activities, replace_session};
+use super::new_cluster::with_named_scene;
+use super::switch::{attach_conductor, begin, next_state};
 use super::timeline::refresh_overview;
+use crate::activity::event::Signal;
+use crate::activity::link::Link;
+use crate::activity::state::State;
 use crate::activity::workbench::Event;
-use crate::activity::workbench::library::Library;
 use crate::activity::workbench::page::PageEvent;
-use crate::activity::{Activity, ActivityKind};
-use crate::app::state::State;
+use crate::app::share::save::PendingRestore;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
-use crate::session::branches::{BranchEvent, Branches, PendingSeek, SeekTarget};
+use crate::session::branches::Recording;
+use crate::session::branches::{BranchEvent, PendingSeek, SeekTarget};
 use crate::session::conductor::NO_DOWNLOAD;
 use crate::session::params::Params;
 use frame::session::{Moment, RecordedInput, Seek, SessionInput};
@@ -21,29 +23,12 @@ use frame::{Action, FromLab, Micros, ToLab, session};
 use std::cell::RefCell;
 use std::rc::Rc;
 
-/// A recorded session and the moment at which to open it.
-#[derive(Clone)]
-pub(crate) struct Recording {
-    /// Names its scene, lesson or drill. The session's options come from the log.
-    pub(crate) params: Params,
-    pub(crate) branches: Branches,
-    pub(crate) target: SeekTarget,
-    /// The story or a puzzle, which `params` do not name.
-    pub(crate) owner: Option<Activity>,
-}
-
-impl State {
-    /// The goals of the session's drill or of its lesson's steps, by id.
-    pub(crate) fn step_goals(&self) -> Vec<(String, frame::Step)> {
-        if let Some(drill) =
-            self.activities.drill.drill.as_ref().filter(|_| self.activities.drill.has_session)
-        {
-            return vec![(drill.id.clone(), drill.step.clone())];
-        }
-        let steps =
-            self.activities.learning.shown_lesson().into_iter().flat_map(|lesson| &lesson.steps);
-        steps.map(|step| (step.id.clone(), step.step.clone())).collect()
-    }
+/// A recording whose activity is still loading.
+pub(crate) struct Opening {
+    pub(crate) recording: Recording,
+    pub(crate) restore: PendingRestore,
+    /// It resolves when the replay has arrived.
+    pub(crate) arrival: Deferred,
 }
 
 #[derive(Default)]
@@ -87,7 +72,7 @@ pub(crate) fn seek(controller: &Rc<Controller>, target: SeekTarget) -> Deferred 
 
 pub(crate) fn can_seek(controller: &Controller) -> bool {
     let state = controller.state();
-    let is_refused = state.is_scripted() || state.activities.learning.is_showing_solution();
+    let is_refused = state.is_scripted() || state.is_showing_solution();
     !is_refused && (state.session.ready || state.session.seek_count > 0)
 }
 
@@ -177,73 +162,57 @@ fn begin_seek(controller: &Rc<Controller>, call: u64, target: SeekTarget) -> Box
     Box::new(Seek { call, inputs, to: target.moment, steps: controller.state().step_goals() })
 }
 
-/// Replaces the page's session with a recorded one. `worker` is the unused conductor at start-up.
-/// The promise resolves when the replay has arrived.
-pub(crate) fn open_recording(
-    controller: &Rc<Controller>,
-    recording: Recording,
-    worker: Option<web_sys::Worker>,
-) -> Deferred {
-    let handle = Rc::clone(controller);
-    let deferred = Deferred::new();
-    let scene = recording.params.scene.clone();
-    let lesson = recording.params.lesson.clone();
-    let result = deferred.clone();
-    // The cluster still opens if its scene or lesson is gone or cannot be loaded.
-    let open = move |scene: Option<Rc<frame::Scene>>, lesson: Option<frame::Lesson>| {
-        let mut recording = recording.clone();
-        recording.params.scene = scene;
-        result.resolve(&replay_recording(&handle, recording, lesson, worker.clone()).promise);
-    };
-    match (lesson, scene) {
-        (Some(link), _) => fetch_lesson(controller, link.lesson, move |it| open(None, it.ok())),
-        (None, Some(scene)) => with_lesson_index(controller, move |index| {
-            let mut scenes = index.iter().flat_map(|index| &index.scenes);
-            open(scenes.find(|it| it.name == scene.name).cloned().map(Rc::new), None);
-        }),
-        (None, None) => open(None, None),
+/// Replaces the page's session with a recorded one. `params` name its activity or its scene.
+pub(crate) fn open_recording(controller: &Rc<Controller>, params: Params, opening: Opening) {
+    let link = Link::from_params(&params);
+    let mut waiting = State::waiting(link.clone(), &params);
+    waiting.session.is_opening = true;
+    begin(controller, waiting, Some(opening));
+
+    // The cluster still opens if its scene is gone or cannot be loaded.
+    if link == Link::Playground {
+        with_named_scene(controller, params, |controller, params, _| {
+            controller.change_state(|it| Rc::make_mut(&mut it.session.params).scene = params.scene);
+            replay_opening(controller);
+        });
     }
-    deferred
 }
 
-fn replay_recording(
-    controller: &Rc<Controller>,
-    recording: Recording,
-    lesson: Option<frame::Lesson>,
-    worker: Option<web_sys::Worker>,
-) -> Deferred {
-    let Recording { params, branches, mut target, owner } = recording;
-    let step = params.lesson.clone().and_then(|it| it.step);
-    let drill = params.drill.clone();
-    let options = branches.log().options.clone();
-    let params = Params { options, is_front_page: false, ..params };
-    let mut state = State::new(params);
-    state.session.branches = Rc::new(branches);
-    let owner = match (&lesson, &drill) {
-        (Some(lesson), _) => ActivityKind::Lesson.with_id(&lesson.id),
-        (None, Some(id)) => ActivityKind::Drill.with_id(id),
-        (None, None) => owner.unwrap_or_default(),
+pub(super) fn replay_as_playground(controller: &Rc<Controller>) {
+    controller.change_state(|state| {
+        *state = State::waiting(Link::Playground, &state.session.params).with_page_state(state);
+        state.session.is_opening = true;
+    });
+    replay_opening(controller);
+}
+
+pub(super) fn replay_opening(controller: &Rc<Controller>) {
+    let Some(Opening { recording, restore, arrival }) = controller.switcher.opening.take() else {
+        return;
     };
-    // A section outlasts the session that a reload restores behind it.
-    let library = worker.is_some().then(|| Library::clone(&controller.state().page.library));
-    let started = replace_session(controller, owner, state, worker);
+    arrival.resolve(&replay(controller, recording).promise);
+    controller
+        .sharing
+        .saver
+        .restoring
+        .replace(Some((controller.connection.session_number(), restore)));
+}
+
+/// Gives the shown activity a recorded session. The promise resolves when the replay has arrived.
+pub(super) fn replay(
+    controller: &Rc<Controller>,
+    Recording { branches, target }: Recording,
+) -> Deferred {
+    let mut state = next_state(controller, branches.log().options.clone());
+    state.session.branches = Rc::new(branches);
+    let Params { options, workers, .. } = (*state.session.params).clone();
+    let is_attached = attach_conductor(controller, state);
+
     let (call, deferred) = controller.register_call();
-    match started {
-        Ok(_) => {
-            if let Some(lesson) = lesson {
-                adopt_lesson_session(controller, lesson, step.as_deref());
-            } else if let Some(id) = drill {
-                // The replay needs the drill's goals, and so waits for the patterns.
-                adopt_drill_session(controller, id, target);
-                target = SeekTarget { moment: Moment::default(), plays: false, ..target };
-            }
-            notify_activities(controller);
-            library.into_iter().for_each(|it| controller.dispatch(PageEvent::Library(it)));
-            let seek = begin_seek(controller, call, target);
-            let Params { options, workers, .. } = (*controller.state().session.params).clone();
-            controller.connection.send(&ToLab::Resume { options, workers, seek });
-        }
-        Err(text) => deferred.reject(&text),
+    if is_attached {
+        let seek = begin_seek(controller, call, target);
+        controller.connection.send(&ToLab::Resume { options, workers, seek });
+        notify(controller, Signal::Started { setup_call: None });
     }
     deferred
 }

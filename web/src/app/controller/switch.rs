@@ -1,30 +1,40 @@
-//! Starts, suspends, resumes and ends the sessions of activities.
+//! Opens activities, and starts, suspends, resumes and ends their sessions.
 //!
-//! A suspended session is paused but keeps its worker and state. Its messages still update that
-//! state, and its promises still settle.
+//! An activity that is opened owns a session at once, which waits without a cluster until the activity
+//! has loaded what it needs. A suspended session is paused but keeps its worker and state. Its messages
+//! still update that state, and its promises still settle.
 
 use super::Controller;
-use super::address::update_url;
+use super::address::{follow_section, update_url};
+use super::effects::notify;
 use super::input_queue::{discard_queued_input, poll_setup, start_setup_watchdog};
-use super::sessions::{Outgoing, Presence, Sessions};
+use super::new_cluster::start_playground;
+use super::seek::Opening;
+use crate::activity::Activity;
+use crate::activity::event::Signal;
+use crate::activity::link::Link;
+use crate::activity::state::State;
 use crate::activity::workbench::Event;
-use crate::activity::workbench::page::PageEvent;
-use crate::activity::{Activity, ActivityKind};
-use crate::app::share::save::{offer_last_playground, save_outgoing_session, save_session};
-use crate::app::state::State;
-use crate::session::conductor;
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::app::share::save::{offer_last_playground, save_session};
+use crate::session::conductor::{self, Conductor};
 use crate::session::connection::Session;
 use crate::session::params::Params;
-use frame::{Action, FromLab, Scene, SessionOptions};
+use frame::{Action, FromLab, OpeningScript, Scene, SessionOptions, ToLab};
 use gloo::timers::callback::Timeout;
 use std::cell::RefCell;
 use std::rc::Rc;
 
 #[derive(Default)]
 pub(crate) struct Switcher {
-    sessions: RefCell<Sessions<SuspendedSession>>,
+    /// Oldest first, and at most one of each kind.
+    suspended: RefCell<Vec<SuspendedSession>>,
     /// The cluster of the last playground, for the next one.
-    playground: RefCell<(SessionOptions, Option<Rc<Scene>>)>,
+    pub(super) playground: RefCell<(SessionOptions, Option<Rc<Scene>>)>,
+    /// The conductor that `boot.js` has started, until a session takes it.
+    pub(super) boot_worker: RefCell<Option<web_sys::Worker>>,
+    /// The recording for which the shown activity is loading.
+    pub(super) opening: RefCell<Option<Opening>>,
 }
 
 struct SuspendedSession {
@@ -34,201 +44,197 @@ struct SuspendedSession {
     was_running: bool,
 }
 
-/// The owner of the shown session.
-pub(crate) fn current_activity(controller: &Controller) -> Activity {
-    controller.switcher.sessions.borrow().owner().clone()
+pub(super) fn running_activities(controller: &Controller) -> Vec<Activity> {
+    let suspended = controller.switcher.suspended.borrow();
+    let activities = suspended.iter().map(|it| it.state.activity.clone());
+    activities.chain([controller.state().activity.clone()]).collect()
 }
 
-pub(crate) fn session_owner(controller: &Controller, kind: ActivityKind) -> Option<Activity> {
-    controller.switcher.sessions.borrow().owner_of(kind).cloned()
-}
-
-pub(crate) fn presence_of(controller: &Controller, kind: ActivityKind) -> Presence {
-    controller.switcher.sessions.borrow().presence(kind)
-}
-
-/// Starts a new cluster for an activity, and returns the session's number.
-pub(crate) fn start_activity(
-    controller: &Rc<Controller>,
-    owner: Activity,
-    params: Params,
-) -> Result<u64, String> {
-    let number = replace_session(controller, owner, State::new(params), None)?;
-    controller.start_cluster();
-    notify_activities(controller);
-    Ok(number)
-}
-
-/// Shows a session that was started out of sight for an activity.
-pub(crate) fn adopt_session(
-    controller: &Rc<Controller>,
-    owner: Activity,
-    state: State,
-    session: Session,
-) {
-    exchange(controller, owner, state);
-    controller.set_session(session);
-    start_setup_watchdog(controller);
-    notify_activities(controller);
-    controller.redraw_after_switch();
-}
-
-/// Gives the shown session to an activity, if it is a playground without any input yet.
-pub(crate) fn claim_unused_session(controller: &Rc<Controller>, owner: Activity) -> bool {
-    let is_unused = {
-        let state = controller.state();
-        state.session.branches.log().inputs.is_empty()
-            && state.terminal.console.blocks.is_empty()
-            && state.session.fatal.is_none()
-    };
-    let can_claim = is_unused && current_activity(controller).kind == ActivityKind::Playground;
-    if can_claim {
-        remember_playground(controller);
-        enter(controller, owner, None);
-        notify_activities(controller);
-    }
-    can_claim
-}
-
-/// Replaces the state and the conductor, which then waits for its first message. A worker is
-/// started unless one is given. The caller ends with `notify_activities`.
-pub(crate) fn replace_session(
-    controller: &Rc<Controller>,
-    owner: Activity,
-    fresh: State,
-    worker: Option<web_sys::Worker>,
-) -> Result<u64, String> {
-    let worker = worker.map_or_else(|| conductor::spawn("conductor"), Ok)?;
-    exchange(controller, owner, fresh);
-    start_setup_watchdog(controller);
-    Ok(controller.attach_worker(worker))
-}
-
-/// Shows an activity's session again. Without one, it shows a new playground.
-pub(crate) fn show_activity(controller: &Rc<Controller>, kind: ActivityKind) {
-    controller.change_state(|it| it.activities.loading_puzzle = None);
-    if presence_of(controller, kind) == Presence::Shown {
-        return notify_activities(controller);
-    }
-    let suspended = controller.switcher.sessions.borrow_mut().take(kind);
-    match suspended {
-        Some((owner, SuspendedSession { session, state, was_running })) => {
-            // Input that arrived while the lesson was loading is meant for it.
-            if kind != ActivityKind::Lesson || !controller.state().activities.learning.is_loading()
-            {
-                discard_queued_input(controller);
-            }
-            exchange(controller, owner, state);
-            controller.set_session(session);
-            if was_running {
-                controller.act_without_echo(Action::Play);
-            }
-            notify_activities(controller);
-            poll_setup(controller);
-            controller.redraw_after_switch();
-        }
-        None if kind == ActivityKind::Playground => start_playground(controller),
-        None => return show_activity(controller, ActivityKind::Playground),
-    }
-    update_url(controller);
-    save_session(controller);
-}
-
-/// Ends an activity's session, and shows another activity.
-pub(crate) fn end_activity(controller: &Rc<Controller>, kind: ActivityKind, next: ActivityKind) {
-    show_activity(controller, next);
-    let suspended = controller.switcher.sessions.borrow_mut().take(kind);
-    suspended.into_iter().for_each(|(_, suspended)| end_session(controller, suspended.session));
-    notify_activities(controller);
-}
-
-/// Tells every activity whether its session is shown.
-pub(crate) fn notify_activities(controller: &Rc<Controller>) {
-    for kind in ActivityKind::ALL {
-        (kind.hooks().on_transition)(controller, presence_of(controller, kind));
-    }
-}
-
-/// The parameters of the link that starts the shown session's activity.
-pub(crate) fn activity_params(controller: &Controller) -> Params {
+pub(super) fn is_shown(controller: &Controller, link: &Link) -> bool {
     let state = controller.state();
-    let Activity { kind, id } = current_activity(controller);
-    let mut params = Params {
-        lesson: None,
-        drill: None,
-        story: None,
-        puzzle: None,
-        section: None,
-        is_in_set: state.activities.drill.is_in_set(),
-        ..(*state.session.params).clone()
-    };
-    (kind.hooks().add_to_link)(&state, &id, &mut params);
-    params
+    state.activity.continues(link, &state.page.learner)
 }
 
-fn start_playground(controller: &Rc<Controller>) {
+/// Shows the activity that a link names. It continues if it is running.
+pub(crate) fn open(controller: &Rc<Controller>, link: Link) {
+    if is_shown(controller, &link) {
+        controller.change_state(State::show_activity);
+        notify(controller, Signal::Revisited(link));
+        return follow_section(controller);
+    }
+    if controller.refuse_if_attached() {
+        return;
+    }
     discard_queued_input(controller);
-    let (options, scene) = controller.switcher.playground.borrow().clone();
-    let params = Params {
-        options,
-        scene,
-
-        is_front_page: false,
-        ..(*controller.state().session.params).clone()
-    };
-    if let Err(text) = start_activity(controller, Activity::default(), params) {
-        controller.dispatch(PageEvent::Notice(text));
+    if controller.state().page.dialog == Dialog::ExamResult {
+        controller.dispatch(PageEvent::Open(Dialog::None));
     }
-    offer_last_playground(controller);
+
+    let learner = Rc::clone(&controller.state().page.learner);
+
+    let has_resumed = resume(controller, |it| it.continues(&link, &learner));
+    let params = Params { is_front_page: false, ..(*controller.state().session.params).clone() };
+    match link {
+        link if has_resumed => notify(controller, Signal::Revisited(link)),
+        Link::Playground => show_playground(controller),
+        link => return begin(controller, State::waiting(link, &params), None),
+    }
+    controller.change_state(State::show_activity);
+    update_url(controller);
 }
 
-fn remember_playground(controller: &Controller) {
-    let params = &controller.state().session.params;
-    *controller.switcher.playground.borrow_mut() = (params.options.clone(), params.scene.clone());
+/// Shows an activity that waits for its cluster, and tells it to load.
+pub(super) fn begin(controller: &Rc<Controller>, waiting: State, opening: Option<Opening>) {
+    let number = controller.next_session_number();
+    exchange(controller, waiting, Session { number, conductor: None, is_frame_pending: false });
+    controller.change_state(State::show_activity);
+    controller.switcher.opening.replace(opening);
+    notify(controller, Signal::Start);
 }
 
-/// Puts the shown session away, and shows `incoming` for its owner.
-fn exchange(controller: &Rc<Controller>, owner: Activity, incoming: State) {
-    save_outgoing_session(controller);
-    controller.change_state(|it| it.activities.loading_puzzle = None);
-    let previous = current_activity(controller).kind;
-    if previous == ActivityKind::Playground && controller.connection.session_number() != 0 {
-        remember_playground(controller);
-    }
-    let (can_suspend, was_running) = {
-        let state = controller.state();
-        // A lesson may run for long, and an empty playground is as quickly started again.
-        let is_spare = previous == ActivityKind::Playground
-            && match owner.kind {
-                ActivityKind::Playground => false,
-                ActivityKind::Drill => !state.session.ready,
-                ActivityKind::Lesson | ActivityKind::Story | ActivityKind::Puzzle => true,
-            }
-            && !state.session.is_manual()
-            && state.consoles().all(|console| console.blocks.is_empty());
-        let can_continue = state.session.fatal.is_none() && (previous.hooks().can_suspend)(&state);
-        (can_continue && !is_spare, !state.session.is_paused())
+/// Shows the newest suspended session of an activity that `is_wanted` accepts, if there is one.
+fn resume(controller: &Rc<Controller>, is_wanted: impl Fn(&Activity) -> bool) -> bool {
+    let mut suspended = controller.switcher.suspended.borrow_mut();
+    let Some(at) = suspended.iter().rposition(|it| is_wanted(&it.state.activity)) else {
+        return false;
     };
-    if can_suspend && was_running {
+    let SuspendedSession { session, state, was_running } = suspended.remove(at);
+    drop(suspended);
+
+    exchange(controller, state, session);
+    if was_running {
+        controller.act_without_echo(Action::Play);
+    }
+    notify(controller, Signal::Resumed);
+    poll_setup(controller);
+    controller.request_frame();
+    save_session(controller);
+    true
+}
+
+fn show_playground(controller: &Rc<Controller>) {
+    if !resume(controller, Activity::is_playground) {
+        let (options, scene) = controller.switcher.playground.borrow().clone();
+        let params = (*controller.state().session.params).clone();
+        start_playground(controller, Params { options, scene, is_front_page: false, ..params });
+        offer_last_playground(controller);
+    }
+}
+
+/// Ends the shown session. The one before it follows if `goes_back`, and otherwise the playground.
+pub(super) fn leave(controller: &Rc<Controller>, goes_back: bool) {
+    let number = controller.connection.session_number();
+    discard_queued_input(controller);
+    if !(goes_back && resume(controller, |_| true)) {
+        show_playground(controller);
+    }
+    end_suspended(controller, |it| it.session.number == number);
+    controller.prepared.take();
+}
+
+/// Ends the sessions of the activities that these links name.
+pub(super) fn end_activities(controller: &Rc<Controller>, links: &[Link]) {
+    let is_named = |activity: &Activity| links.iter().any(|link| activity.is_named_by(link));
+    if is_named(&controller.state().activity) {
+        leave(controller, false);
+        update_url(controller);
+    }
+    end_suspended(controller, |it| is_named(&it.state.activity));
+}
+
+/// A new session of the shown activity, without any input yet.
+pub(super) fn next_state(controller: &Controller, options: SessionOptions) -> State {
+    let state = controller.state();
+    let params = Params { options, ..(*state.session.params).clone() };
+    State { activity: state.activity.clone(), ..State::new(params) }
+}
+
+/// Shows a state with a new conductor, which waits for its first message. Returns false, with a
+/// fatal error, if there is no worker for it.
+pub(super) fn attach_conductor(controller: &Rc<Controller>, state: State) -> bool {
+    let number = controller.next_session_number();
+    let boot_worker = controller.switcher.boot_worker.take();
+    if boot_worker.is_some() {
+        controller.boot_session.set(number);
+    }
+    let worker = boot_worker.map_or_else(|| conductor::spawn("conductor"), Ok);
+    let listener = Rc::clone(controller);
+    let conductor = worker.clone().ok().map(|worker| {
+        Conductor::new(worker, move |message| match message {
+            Ok(message) => listener.handle_message(number, message),
+            Err(text) => listener.fail_session(number, text),
+        })
+    });
+
+    exchange(controller, state, Session { number, conductor, is_frame_pending: false });
+    worker.map_err(|text| controller.fail_session(number, text)).is_ok()
+}
+
+/// Starts a new cluster. Returns the call of its opening script.
+pub(super) fn start_cluster(
+    controller: &Rc<Controller>,
+    state: State,
+    script: Option<String>,
+) -> u64 {
+    let Params { options, workers, .. } = (*state.session.params).clone();
+    let call = controller.connection.next_call_id();
+    if attach_conductor(controller, state) {
+        let opening = script.map(|script| OpeningScript { call, script });
+        controller.connection.send(&ToLab::Start { options, workers, opening });
+        controller.request_frame();
+    }
+    call
+}
+
+/// Puts the shown session away, and shows another.
+pub(super) fn exchange(controller: &Rc<Controller>, incoming: State, session: Session) {
+    save_session(controller);
+    if let Some(opening) = controller.switcher.opening.take() {
+        opening.arrival.reject("the session has ended");
+    }
+    let outgoing = controller.state().clone();
+    let is_playground = outgoing.activity.is_playground();
+    if is_playground && !outgoing.session.is_waiting {
+        let params = &outgoing.session.params;
+        controller.switcher.playground.replace((params.options.clone(), params.scene.clone()));
+    }
+
+    // An empty playground is as quickly started again. A drill is short, and returns to it.
+    let is_spare = is_playground
+        && !(matches!(incoming.activity.link(), Link::Drill(_)) && outgoing.session.ready)
+        && !outgoing.session.is_manual()
+        && outgoing.consoles().all(|console| console.blocks.is_empty());
+    let is_kept = outgoing.can_suspend() && !is_spare;
+    let was_running = !outgoing.session.is_paused();
+    if is_kept && was_running {
         controller.act_without_echo(Action::Hold);
     }
-    let incoming = incoming.with_page_state(&controller.state());
-    let mut state = controller.replace_state(incoming);
-    state.session.is_opening = false;
-    let outgoing = controller.take_session().map(|session| Outgoing {
-        session: SuspendedSession { session, state, was_running },
-        can_suspend,
+
+    let state = controller.replace_state(incoming.with_page_state(&outgoing));
+    match controller.connection.session.replace(Some(session)) {
+        Some(session) if is_kept => controller
+            .switcher
+            .suspended
+            .borrow_mut()
+            .push(SuspendedSession { session, state, was_running }),
+        Some(session) => end_session(controller, session),
+        None => {}
+    }
+    // An activity that cannot be loaded goes back to the one before it, so that one stays until now.
+    let shown = controller.state().clone();
+    end_suspended(controller, |it| {
+        !shown.session.is_waiting && it.state.activity.has_kind_of(&shown.activity)
     });
-    enter(controller, owner, outgoing);
+    start_setup_watchdog(controller);
+    controller.schedule_redraw();
 }
 
-fn enter(
-    controller: &Rc<Controller>,
-    owner: Activity,
-    outgoing: Option<Outgoing<SuspendedSession>>,
-) {
-    let ended = controller.switcher.sessions.borrow_mut().enter(owner, outgoing);
-    ended.into_iter().for_each(|ended| end_session(controller, ended.session));
+fn end_suspended(controller: &Rc<Controller>, is_over: impl Fn(&SuspendedSession) -> bool) {
+    let (ended, kept) = controller.switcher.suspended.take().into_iter().partition(is_over);
+    controller.switcher.suspended.replace(kept);
+    for SuspendedSession { session, .. } in ended {
+        end_session(controller, session);
+    }
 }
 
 /// Handles a message from a suspended session.
@@ -253,9 +259,8 @@ fn update_suspended(
     number: u64,
     change: impl FnOnce(&mut SuspendedSession),
 ) {
-    let mut sessions = controller.switcher.sessions.borrow_mut();
-    let found = sessions.suspended_mut().find(|it| it.session.number == number);
-    found.map(change);
+    let mut suspended = controller.switcher.suspended.borrow_mut();
+    suspended.iter_mut().find(|it| it.session.number == number).map(change);
 }
 
 fn end_session(controller: &Rc<Controller>, session: Session) {
@@ -263,29 +268,4 @@ fn end_session(controller: &Rc<Controller>, session: Session) {
     controller.seeker.cancel_next("the session has ended");
     // Deferred, because a listener must not be freed while it runs.
     Timeout::new(0, move || drop(session.conductor)).forget();
-}
-
-/// How the page drives an activity.
-pub(crate) struct Hooks {
-    /// Adds the activity with this id to a link.
-    pub(crate) add_to_link: fn(&State, &str, &mut Params),
-    /// Whether its session can continue after missing messages. Otherwise leaving ends it.
-    pub(crate) can_suspend: fn(&State) -> bool,
-    /// Called after every transition, with what has become of its session.
-    pub(crate) on_transition: fn(&Rc<Controller>, Presence),
-}
-
-const PLAYGROUND: Hooks =
-    Hooks { add_to_link: |_, _, _| {}, can_suspend: |_| true, on_transition: |_, _| {} };
-
-impl ActivityKind {
-    pub(crate) fn hooks(self) -> &'static Hooks {
-        match self {
-            ActivityKind::Playground => &PLAYGROUND,
-            ActivityKind::Lesson => &super::lesson::HOOKS,
-            ActivityKind::Drill => &super::drill::HOOKS,
-            ActivityKind::Story => &super::story::HOOKS,
-            ActivityKind::Puzzle => &super::puzzle::HOOKS,
-        }
-    }
 }

@@ -100,8 +100,7 @@ pub(crate) fn resume_after_seek(controller: &Rc<Controller>) {
     let is_paused = state.session.frame.held
         && state.session.timeline.paused_at_us == Some(state.session.frame.time_us);
     // Reset step seeks to the start of a step that may hold time there.
-    let is_held_by_step =
-        state.activities.learning.open && state.activities.learning.active_run().is_holding;
+    let is_held_by_step = state.holds_time();
     drop(state);
     if is_paused && !is_held_by_step {
         controller.act_without_echo(Action::Play);

@@ -1,9 +1,10 @@
 //! The Share dialog's sections for slides: the code of a frame, and the picture.
 
+use crate::activity::link::Link;
+use crate::activity::screen::Page;
+use crate::activity::state::State;
 use crate::app::controller::handle::ControllerHandle;
-use crate::app::state::State;
 use crate::browser::language::say;
-use crate::session::params::is_scenario;
 use crate::widgets::link_field::LinkField;
 use crate::widgets::save_picture::render_formats;
 use yew::prelude::*;
@@ -13,11 +14,11 @@ const SANDBOX: &str = "allow-scripts allow-same-origin allow-modals allow-downlo
                        allow-popups-to-escape-sandbox";
 
 /// The smallest view of `?embed=` that has everything which the page shows.
-fn embedded_view(state: &State, shows_board: bool) -> &'static str {
+fn embedded_view(state: &State) -> &'static str {
     match () {
-        () if shows_board => "puzzle",
-        () if state.activities.learning.open => "lesson",
-        () if state.page.tab.is_some() || state.activities.drill.open => "full",
+        () if state.main_page() == Page::Board => "puzzle",
+        () if matches!(state.activity.link(), Link::Lesson(_)) => "lesson",
+        () if state.page.tab.is_some() || state.has_steps() => "full",
         () => "diagram",
     }
 }
@@ -42,9 +43,8 @@ fn without_step(link: &str) -> String {
 
 pub(super) fn render_sections(controller: &ControllerHandle, moment_link: &str) -> Html {
     let state = controller.state().clone();
-    let view = embedded_view(&state, state.shows_board(controller));
-    let has_lesson =
-        state.activities.learning.shown_lesson().is_some_and(|it| !is_scenario(&it.id));
+    let view = embedded_view(&state);
+    let has_lesson = state.screen().is_guiding;
     let field = |label: AttrValue, link: &str, testid: &'static str| {
         html! {
             <div class="share-frame">

@@ -6,7 +6,6 @@
 //! loaded.
 
 mod embed;
-pub(crate) mod links;
 pub(crate) mod open;
 pub(crate) mod resume;
 pub(crate) mod save;
@@ -14,20 +13,16 @@ pub(crate) mod view;
 
 use super::controller::Controller;
 use super::controller::address::update_url;
-use super::controller::second_module::load_second_module;
-use super::state::State;
-use crate::activity::workbench::Event;
+use super::controller::second_module::with_second_module;
+use crate::activity::state::State;
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
-use crate::session::branches::SeekTarget;
 use frame::{FromLab, session};
 use save::{save_session, save_session_soon};
 use session_format::{Branch, Session, link};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
-use web_sys::Worker;
-use yew::platform::spawn_local;
 
 /// The origin of a session that is about to be opened.
 pub(crate) enum Source {
@@ -37,11 +32,6 @@ pub(crate) enum Source {
     File(String),
     /// The text of `act({kind: "load"})`. It is opened completely or not at all.
     Api(String),
-    /// An exam task's recorded session, and the task's lesson id.
-    Task {
-        recording: String,
-        lesson: String,
-    },
     Stored(save::StoredSession),
 }
 
@@ -119,7 +109,7 @@ pub(crate) fn install(controller: &Rc<Controller>) {
     let target = window.clone();
     gloo::events::EventListener::new(&target, "hashchange", move |_| {
         if let Some(fragment) = linked_fragment(&window) {
-            open_session(&controller, Source::Url(fragment), None);
+            open_session(&controller, Source::Url(fragment), false);
         }
     })
     .forget();
@@ -131,21 +121,12 @@ const LINKED_SETTINGS: [&str; 2] = ["tab", "view"];
 impl State {
     /// The open tab and view, where a new session may have others.
     fn linked_view(&self) -> Vec<(String, String)> {
-        let has_tab = self.page.tab.is_some() || self.activities.learning.open;
+        let has_tab = self.page.tab.is_some()
+            || self.screen().has_guide_pane && !self.activity.is_playground();
         let has_views = !self.available_views().is_empty();
         let mut settings = self.view_settings();
         settings.retain(|(name, _)| (name == "tab" && has_tab) || (name == "view" && has_views));
         settings
-    }
-
-    /// The moment that the page shows, or the one that it is on its way to.
-    fn current_target(&self) -> SeekTarget {
-        let shown = SeekTarget {
-            branch: self.session.branches.current,
-            moment: self.session.moment(),
-            plays: !self.session.is_paused(),
-        };
-        self.session.seeking.as_ref().map_or(shown, |seeking| seeking.target)
     }
 }
 
@@ -156,36 +137,21 @@ pub(crate) fn session_to_open() -> Option<Source> {
     stored.or_else(|| linked_fragment(&window).map(Source::Url))
 }
 
-/// Replaces the page's session. `worker` is the unused conductor at start-up. The promise resolves
+/// Replaces the page's session, which has no cluster yet if this one `is_first`. The promise resolves
 /// when the replay has arrived.
 pub(crate) fn open_session(
     controller: &Rc<Controller>,
     source: Source,
-    worker: Option<Worker>,
+    is_first: bool,
 ) -> Deferred {
     if controller.refuse_if_attached() {
         return Deferred::rejected(crate::session::conductor::NOT_WHEN_ATTACHED);
     }
-    if worker.is_some() {
-        controller.dispatch(Event::Opening(true));
-    }
-    // A first session that is still loading its scene would replace this one.
-    let is_early = worker.is_none() && controller.connection.session_number() == 0;
-    if let Some(code) = controller.lazy_functions.get().filter(|_| !is_early) {
-        return (code.open)(controller, source, worker);
-    }
-    let controller = Rc::clone(controller);
+    controller.change_state(|it| it.session.is_opening |= is_first);
     let deferred = Deferred::new();
     let result = deferred.clone();
-    spawn_local(async move {
-        let code = load_second_module(&controller).await;
-        while is_early
-            && controller.connection.session_number() == 0
-            && controller.state().session.fatal.is_none()
-        {
-            yew::platform::time::sleep(std::time::Duration::from_millis(20)).await;
-        }
-        result.resolve(&(code.open)(&controller, source, worker).promise);
+    with_second_module(controller, move |controller, code| {
+        result.resolve(&(code.open)(controller, source, is_first).promise)
     });
     deferred
 }
@@ -197,11 +163,9 @@ fn query_string(controller: &Controller) -> String {
 
 /// The current branch up to the moment shown.
 pub(crate) fn session_until_now(controller: &Controller) -> Session {
-    let state = controller.state();
-    let SeekTarget { branch, moment, .. } = state.current_target();
     Session::from_log(
         content_params(&query_string(controller)),
-        state.session.branches.all[branch].log.until(moment),
+        controller.state().session.log_until_now(),
     )
 }
 
@@ -212,7 +176,7 @@ pub(crate) fn whole_session(controller: &Controller) -> Session {
         log: state.session.branch_log(index),
         origin: state.session.branches.all[index].origin,
     };
-    let target = state.current_target();
+    let target = state.session.current_target();
     Session {
         url_query: content_params(&query_string(controller)),
         branches: (0..state.session.branches.all.len()).map(branch).collect(),
@@ -229,7 +193,7 @@ pub(crate) fn link_to_moment(controller: &Controller) -> String {
     let session =
         Session { view: controller.state().linked_view(), ..session_until_now(controller) };
     let url = format!("{}#{}", controller.session_url(), encode(&session));
-    links::with_lessons(controller, url)
+    crate::session::links::with_lessons(&controller.state().session.params, url)
 }
 
 /// Opens the Share dialog.

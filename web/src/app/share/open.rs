@@ -1,23 +1,23 @@
 //! Opens a link, a session file or a stored session, and explains why one cannot be opened.
 
-use super::save::{PendingRestore, StoredSession, save_session, withdraw_resume_offer};
+use super::save::{PendingRestore, StoredSession, withdraw_resume_offer};
 use super::{Source, dismiss_load_notices, show_load_notice};
-use crate::activity::ActivityKind;
+use crate::activity::link::Link;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::app::controller::Controller;
+use crate::app::controller::address::open_first_address;
 use crate::app::controller::address::update_url;
-use crate::app::controller::drill::start_drill_from_url;
-use crate::app::controller::lesson::open_lesson_from_url;
-use crate::app::controller::seek::{Recording, open_recording};
+use crate::app::controller::seek::{Opening, open_recording};
 use crate::browser::fetch::{fetch, when_settled};
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
+use crate::session::branches::Recording;
 use crate::session::branches::{Branch, Branches, SeekTarget};
 use crate::session::params;
-use crate::session::params::{LessonLink, Params};
+use crate::session::params::Params;
 use crate::views::{Tab, View};
 use draw::texts;
 use js_sys::{Reflect, Uint8Array};
@@ -26,25 +26,12 @@ use session_format::{
 };
 use std::rc::Rc;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::Worker;
 
-pub(crate) fn open(
-    controller: &Rc<Controller>,
-    source: Source,
-    worker: Option<Worker>,
-) -> Deferred {
+pub(crate) fn open(controller: &Rc<Controller>, source: Source, is_first: bool) -> Deferred {
     let is_from_url = matches!(source, Source::Url(_));
     let is_api = matches!(source, Source::Api(_));
     let (mut decoded, is_file) = match source {
-        Source::Stored(stored) => return open_stored(controller, stored, worker),
-        Source::Task { recording, lesson } => {
-            let mut decoded = session_format::decode(&recording);
-            // Older versions recorded a plain place after a click on Playground.
-            let lesson = Some(LessonLink { lesson, step: None });
-            let query = params::to_query_string(&Params { lesson, ..params::parse("") });
-            decoded.session.iter_mut().for_each(|session| session.url_query.clone_from(&query));
-            (decoded, false)
-        }
+        Source::Stored(stored) => return open_stored(controller, stored, is_first),
         // A text file may also hold a link.
         Source::File(text) if !text.contains("#s=") => (file::decode(&text), true),
         Source::Url(text) | Source::File(text) | Source::Api(text) => {
@@ -60,21 +47,33 @@ pub(crate) fn open(
             .view
             .retain(|(name, _)| crate::app::share::LINKED_SETTINGS.contains(&name.as_str()));
     }
-    open_decoded(controller, decoded, OpenOptions { is_file, is_from_url, replaces: None, worker })
+    open_decoded(
+        controller,
+        decoded,
+        OpenOptions { is_file, is_from_url, replaces: None, is_first },
+    )
 }
 
+/// Opens a recording that an activity has made or kept itself.
+pub(crate) fn open_for_activity(controller: &Rc<Controller>, link: &Link, mut session: Session) {
+    session.url_query = params::to_query_string(&link.to_params(&params::parse("")));
+    let decoded = DecodeOutcome { session: Some(session), problem: None };
+    open_decoded(controller, decoded, OpenOptions::default());
+}
+
+#[derive(Default)]
 struct OpenOptions {
     is_file: bool,
     /// The address bar already shows the session's URL.
     is_from_url: bool,
     replaces: Option<StoredSession>,
-    worker: Option<Worker>,
+    is_first: bool,
 }
 
 fn open_stored(
     controller: &Rc<Controller>,
     StoredSession { key, text }: StoredSession,
-    worker: Option<Worker>,
+    is_first: bool,
 ) -> Deferred {
     let controller = Rc::clone(controller);
     let deferred = Deferred::new();
@@ -87,9 +86,8 @@ fn open_stored(
             Some(content.dyn_into::<Uint8Array>().ok()?.to_vec().into())
         };
         let replaces = Some(StoredSession { key: key.clone(), text: stored.to_string() });
-        let worker = worker.clone();
-        let opening =
-            OpenOptions { is_file: true, is_from_url: worker.is_some(), replaces, worker };
+
+        let opening = OpenOptions { is_file: true, is_from_url: is_first, replaces, is_first };
         result.resolve(
             &open_decoded(&controller, file::decode_stored(&stored, &lookup), opening).promise,
         );
@@ -108,7 +106,7 @@ fn open_decoded(
     opening: OpenOptions,
 ) -> Deferred {
     let DecodeOutcome { session, problem } = decoded;
-    let OpenOptions { is_file, is_from_url, replaces, worker } = opening;
+    let OpenOptions { is_file, is_from_url, replaces, is_first } = opening;
     dismiss_load_notices(controller);
     // An empty remainder is no reason to end the user's session.
     let session = session.filter(|it| problem.is_none() || it.moment.inputs > 0);
@@ -119,23 +117,20 @@ fn open_decoded(
             }
             _ => explain_problem(problem, is_file),
         };
-        let outcome = match (&session, &worker) {
+        let outcome = match (&session, is_first) {
             (Some(session), _) => {
                 let time = draw::wording::format_time(session.moment.time_us);
                 fill("The part that could be read is shown, up to {0}.", &[&time])
             }
-            (None, Some(_)) => fill("A new cluster was started instead.", &[]),
-            (None, None) => fill("Your session is unchanged.", &[]),
+            (None, true) => fill("A new cluster was started instead.", &[]),
+            (None, false) => fill("Your session is unchanged.", &[]),
         };
         show_load_notice(controller, format!("{cause} {outcome}"));
     }
     let Some(session) = session else {
-        if let Some(worker) = worker {
-            controller.dispatch(Event::Opening(false));
-            controller.start_from_url(worker);
-            start_drill_from_url(controller);
-            open_lesson_from_url(controller);
-            crate::app::controller::puzzle::open_puzzle_from_url(controller);
+        if is_first {
+            controller.change_state(|it| it.session.is_opening = false);
+            open_first_address(controller);
         }
         return Deferred::rejected(&explain_problem(
             problem.unwrap_or(DecodeProblem::Unrecognised),
@@ -154,39 +149,42 @@ fn open_decoded(
         );
     }
     let view = session.view.clone();
-    let mut recording = build_recording(session, &controller.state().session.params);
+    let (mut params, recording) = build_recording(session, &controller.state().session.params);
     if is_from_url && let Some(window) = web_sys::window() {
-        let Params { workers, completion, .. } =
+        let Params { workers, completion, is_in_set, .. } =
             params::parse(&crate::app::share::url_query(&window));
-        (recording.params.workers, recording.params.completion) = (workers, completion);
+        (params.workers, params.completion, params.is_in_set) = (workers, completion, is_in_set);
     }
-    let query = params::to_query_string(&recording.params);
-    save_session(controller);
-    controller.dispatch(Event::Opening(true));
+    let query = params::to_query_string(&params);
+    let is_own = replaces.is_some();
+    let restore =
+        PendingRestore { source: replaces.filter(|_| problem.is_none()), view: view.clone() };
+    let deferred = Deferred::new();
+
+    // A section outlasts the session that a reload restores behind it.
+    let section = controller.state().page.library.section.filter(|_| is_first);
+    withdraw_resume_offer(controller);
+    open_recording(controller, params, Opening { recording, restore, arrival: deferred.clone() });
+    if let Some(section) = section {
+        controller.change_state(|it| Rc::make_mut(&mut it.page.library).section = Some(section));
+    }
     if !is_from_url && let Some(history) = web_sys::window().and_then(|it| it.history().ok()) {
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&query));
     }
-    let replaced_session = controller.connection.session_number();
-    let is_own = replaces.is_some();
-    let source = replaces.filter(|_| problem.is_none());
-    *controller.sharing.saver.restoring.borrow_mut() =
-        Some(PendingRestore { replaced_session, source, view: view.clone() });
-    withdraw_resume_offer(controller);
-    let is_first = worker.is_some();
-    let deferred = open_recording(controller, recording, worker);
     if !is_first {
         crate::app::controller::settlement::set_ready(&deferred.promise);
     }
     let controller = Rc::clone(controller);
     when_settled(&deferred.promise, move |result| {
-        // Yet another session may be opening by now.
-        controller
+        // Yet another session may be shown by now.
+        let session = controller.connection.session_number();
+        let restored = controller
             .sharing
             .saver
             .restoring
             .borrow_mut()
-            .take_if(|it| it.replaced_session == replaced_session);
-        if result.is_ok() {
+            .take_if(|it| it.0 == session && result.is_ok());
+        if restored.is_some() {
             if !is_from_url {
                 update_url(&controller);
             }
@@ -216,11 +214,11 @@ fn name_stand_ins(controller: &Rc<Controller>) {
 }
 
 /// `page` has the reader's own settings, such as the language.
-fn build_recording(session: Session, page: &Params) -> Recording {
+fn build_recording(session: Session, page: &Params) -> (Params, Recording) {
     let plays = session.view.iter().any(|(name, value)| name == "plays" && value == "1");
     let Params { scene, drill, lesson, puzzle, logs, .. } = params::parse(&session.url_query);
     let options = session.branches[0].log.options.clone();
-    let owner = puzzle.as_ref().map(|id| ActivityKind::Puzzle.with_id(id));
+
     let params = Params {
         options,
         scene,
@@ -230,6 +228,8 @@ fn build_recording(session: Session, page: &Params) -> Recording {
         logs,
         warnings: Vec::new(),
         story: None,
+        is_in_set: false,
+        is_front_page: false,
         ..page.clone()
     };
     let mut branches = Branches::new(&params.options);
@@ -237,7 +237,7 @@ fn build_recording(session: Session, page: &Params) -> Recording {
     branches.all = session.branches.into_iter().map(branch).collect();
     branches.current = session.current;
     let target = SeekTarget { branch: session.current, moment: session.moment, plays };
-    Recording { params, branches, target, owner }
+    (params, Recording { branches, target })
 }
 
 fn restore_setting(controller: &Rc<Controller>, name: &str, value: &str) {

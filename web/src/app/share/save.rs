@@ -5,21 +5,21 @@
 //! two tabs never write to the same key. Large uploads go to IndexedDB (`web/uploads.js`).
 
 use super::{open_session, query_string, whole_session};
-use crate::activity::ActivityKind;
+use crate::activity::link::Link;
+use crate::activity::state::State;
 use crate::activity::workbench::page::PageEvent;
 use crate::app::controller::Controller;
-use crate::app::controller::switch::{current_activity, show_activity};
-use crate::app::state::State;
 use crate::browser::fetch::call_boot;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
+use crate::browser::site::{is_reload, navigation_type};
 use crate::browser::storage::Stores;
 use crate::browser::stored;
 use crate::browser::stored::{KEY_PREFIX, Summary};
 use frame::Micros;
 use frame::session::{SessionInput, SessionLog};
 use gloo::timers::callback::Timeout;
-use js_sys::{Date, Function, Reflect, Uint8Array};
+use js_sys::{Date, Uint8Array};
 use session_format::file::UploadPolicy;
 use session_format::{Session, file};
 use std::cell::{Cell, RefCell};
@@ -56,14 +56,12 @@ pub(crate) enum WayBack {
     /// The page has its own copy, in case the storage is blocked. `scene` may be empty.
     Playground { stored: StoredSession, scene: String },
     /// Its session is suspended.
-    Activity(ActivityKind),
+    Activity(Link),
 }
 
 /// A recorded session whose replay has not arrived yet.
 #[derive(Clone)]
-pub(super) struct PendingRestore {
-    /// The number of the session that it replaces on the page. Its own is higher.
-    pub(super) replaced_session: u64,
+pub(crate) struct PendingRestore {
     /// What was read, which is deleted once this page has its own copy.
     pub(super) source: Option<StoredSession>,
     /// The settings to apply on arrival.
@@ -75,14 +73,11 @@ pub(crate) struct Saver {
     /// The session that the header offers to resume.
     offer: RefCell<Option<Summary>>,
     way_back: RefCell<Option<WayBack>>,
-    pub(super) restoring: RefCell<Option<PendingRestore>>,
-    /// The number and the query string of the session that was saved last.
-    last_saved: RefCell<Option<(u64, String)>>,
+    /// With the number of its session.
+    pub(crate) restoring: RefCell<Option<(u64, PendingRestore)>>,
     stored_uploads: RefCell<Vec<String>>,
     next_save_ms: Cell<f64>,
     is_scheduled: Cell<bool>,
-
-    has_warned_of_work: Cell<bool>,
 }
 
 impl Default for Saver {
@@ -92,12 +87,10 @@ impl Default for Saver {
             offer: RefCell::default(),
             way_back: RefCell::new(load_way_back()),
             restoring: RefCell::default(),
-            last_saved: RefCell::default(),
+
             stored_uploads: RefCell::default(),
             next_save_ms: Cell::new(0.0),
             is_scheduled: Cell::new(false),
-
-            has_warned_of_work: Cell::new(false),
         }
     }
 }
@@ -110,21 +103,9 @@ fn summaries() -> Vec<Summary> {
     stored::summaries(&*Stores::of_browser().shared)
 }
 
-/// How this page was reached, as `PerformanceNavigationTiming` names it.
-fn navigation_type(window: &Window) -> Option<String> {
-    let performance = window.performance()?;
-    let entries: Function = Reflect::get(&performance, &"getEntriesByType".into()).ok()?.into();
-    let entries: js_sys::Array = entries.call1(&performance, &"navigation".into()).ok()?.into();
-    Reflect::get(&entries.get(0), &"type".into()).ok()?.as_string()
-}
-
-pub(crate) fn is_reload(window: &Window) -> bool {
-    navigation_type(window).is_some_and(|kind| kind == "reload")
-}
-
 /// The tab's session, if this page load is a reload or a return through the history.
 pub(super) fn load_tab_session(window: &Window) -> Option<StoredSession> {
-    let kind = navigation_type(window)?;
+    let kind = navigation_type()?;
     let storage = Stores::of_browser().tab;
     let tab = storage.read(TAB_KEY)?;
     let (key, url) = tab.split_once('\n')?;
@@ -186,7 +167,7 @@ impl State {
     /// The settings that [`crate::app::share::open`] restores.
     pub(super) fn view_settings(&self) -> Vec<(String, String)> {
         let settings = [
-            ("plays", if self.current_target().plays { "1" } else { "0" }),
+            ("plays", if self.session.current_target().plays { "1" } else { "0" }),
             ("speed", &frame::Action::Speed { value: self.session.speed() }.as_command()),
             ("terminal", &self.terminal.consoles.host),
             ("pane", self.page.pane.as_str()),
@@ -227,8 +208,8 @@ pub(super) fn save_session_soon(controller: &Rc<Controller>) {
 pub(crate) fn save_session(controller: &Rc<Controller>) {
     let state = controller.state().clone();
     if state.session.is_opening
-        || state.activities.learning.is_showing_solution()
-        || state.activities.story.is_some()
+        || controller.connection.session_number() == 0
+        || !state.is_own_session()
         || state.session.params.is_attached
     {
         return;
@@ -236,8 +217,6 @@ pub(crate) fn save_session(controller: &Rc<Controller>) {
     let is_replaying = state.session.seeking.is_some() || pending_restore(controller).is_some();
     let is_settled = state.session.ready && state.setup_progress().is_none();
     if is_replaying || (is_settled && (state.is_used() || state.session.is_paused())) {
-        *controller.sharing.saver.last_saved.borrow_mut() =
-            Some((controller.connection.session_number(), query_string(controller)));
         write_session(controller, &state, &query_string(controller));
     } else {
         // The address alone starts the same session.
@@ -245,26 +224,9 @@ pub(crate) fn save_session(controller: &Rc<Controller>) {
     }
 }
 
-/// Stores a session that is about to be suspended or to end. The page's state may already name the
-/// lesson or drill that takes its place, so it keeps the address of its last save.
-pub(crate) fn save_outgoing_session(controller: &Rc<Controller>) {
-    let last_saved = controller.sharing.saver.last_saved.borrow().clone();
-    if let Some((_, query)) =
-        last_saved.filter(|(number, _)| *number == controller.connection.session_number())
-    {
-        let state = controller.state().clone();
-        write_session(controller, &state, &query);
-    }
-}
-
 fn pending_restore(controller: &Controller) -> Option<PendingRestore> {
-    controller
-        .sharing
-        .saver
-        .restoring
-        .borrow()
-        .clone()
-        .filter(|it| it.replaced_session < controller.connection.session_number())
+    let restoring = controller.sharing.saver.restoring.borrow().clone();
+    restoring.filter(|it| it.0 == controller.connection.session_number()).map(|it| it.1)
 }
 
 fn write_session(controller: &Rc<Controller>, state: &State, query: &str) -> StoredSession {
@@ -317,17 +279,6 @@ fn store_upload(controller: &Rc<Controller>, key: String, content: &[u8]) {
     });
 }
 
-/// Reports, once, that graded work could only be stored in this tab.
-pub(crate) fn warn_about_work_in_tab(controller: &Rc<Controller>) {
-    if !controller.sharing.saver.has_warned_of_work.replace(true) {
-        controller.show_notice(fill(
-            "The browser's storage is full or blocked, so only this tab has your latest work. Keep \
-             it open until you have your result.",
-            &[],
-        ));
-    }
-}
-
 fn warn_about_storage(controller: &Rc<Controller>) {
     controller.dispatch(PageEvent::StorageFull(fill(
         "This session could not be saved, because the browser's storage is full or blocked. To \
@@ -351,17 +302,17 @@ pub(crate) fn offer_last_session(controller: &Controller) {
 pub(crate) fn way_back_here(controller: &Rc<Controller>) -> WayBack {
     let state = controller.state().clone();
     let scene = state.session.params.scene.iter().map(|scene| scene.name.as_str()).collect();
-    match current_activity(controller).kind {
-        ActivityKind::Playground => WayBack::Playground {
+    match state.activity.link() {
+        Link::Playground => WayBack::Playground {
             stored: write_session(controller, &state, &query_string(controller)),
             scene,
         },
-        kind => WayBack::Activity(kind),
+        link => WayBack::Activity(link),
     }
 }
 
 fn load_way_back() -> Option<WayBack> {
-    web_sys::window().filter(is_reload)?;
+    is_reload().then_some(())?;
     let stored = Stores::of_browser().tab.read(TAB_WAY_BACK)?;
     let mut parts = stored.splitn(3, '\n').map(String::from);
     let scene = parts.next()?;
@@ -390,7 +341,7 @@ pub(crate) fn offer_way_back(controller: &Rc<Controller>, way_back: Option<WayBa
 
 pub(crate) fn has_way_back(controller: &Controller) -> bool {
     controller.sharing.saver.way_back.borrow().is_some()
-        && current_activity(controller).kind == ActivityKind::Playground
+        && controller.state().activity.is_playground()
 }
 
 /// From one playground to another, the way back then leads here. Settles on arrival.
@@ -398,10 +349,10 @@ pub(crate) fn go_back(controller: &Rc<Controller>) -> Option<Deferred> {
     match controller.sharing.saver.way_back.take()? {
         WayBack::Playground { stored, .. } => {
             offer_way_back(controller, Some(way_back_here(controller)));
-            Some(open_session(controller, crate::app::share::Source::Stored(stored), None))
+            Some(open_session(controller, crate::app::share::Source::Stored(stored), false))
         }
-        WayBack::Activity(kind) => {
-            show_activity(controller, kind);
+        WayBack::Activity(link) => {
+            crate::app::controller::switch::open(controller, link);
             None
         }
     }
@@ -420,8 +371,7 @@ pub(crate) fn withdraw_resume_offer(controller: &Rc<Controller>) {
 
 /// The session to offer. The offer ends when the user starts working.
 pub(crate) fn resume_offer(controller: &Controller, state: &State) -> Option<Summary> {
-    let is_busy =
-        state.session.is_opening || state.activities.learning.open || state.activities.drill.open;
+    let is_busy = state.session.is_opening || !state.activity.is_playground();
     controller.sharing.saver.offer.borrow().clone().filter(|_| !is_busy && !state.is_used())
 }
 
@@ -430,7 +380,7 @@ pub(crate) fn resume_stored_session(controller: &Rc<Controller>, key: &str) {
     controller.dispatch(PageEvent::Open(crate::activity::workbench::page::Dialog::None));
     match load_resumable(key) {
         Some(stored) => {
-            drop(open_session(controller, crate::app::share::Source::Stored(stored), None))
+            drop(open_session(controller, crate::app::share::Source::Stored(stored), false))
         }
         None => controller.dispatch(PageEvent::Notice(fill(
             "That session is no longer stored. It may have been resumed in another tab.",

@@ -3,17 +3,15 @@
 use super::open::explain_problem;
 use super::save::{earlier_sessions, resume_stored_session};
 use super::{Source, link_to_moment, open_session, session_until_now, whole_session};
-use crate::activity::lesson::IndexState;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::Controller;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
-use crate::app::controller::lesson::with_lesson_index;
-use crate::app::library::view::cards::scene_text;
 use crate::browser::fetch::read_text_file;
 use crate::browser::files::download;
 use crate::browser::language;
 use crate::browser::language::{fill, say};
 use crate::browser::stored::Summary;
+use crate::place::library::view::cards::scene_text;
 use crate::widgets::link_field::LinkField;
 use crate::widgets::modal::Modal;
 use crate::widgets::text::group_digits;
@@ -85,18 +83,8 @@ impl ShareSnapshot {
 fn Sections(props: &Props) -> Html {
     let controller = &props.controller;
     let snapshot = use_memo((), |()| ShareSnapshot::capture(controller));
-    // The titles of scenes are in the lesson index, which is downloaded only if one is needed.
-    let index = use_state(|| None);
-    use_effect_with(snapshot.earlier.iter().any(|it| it.query.contains("scene=")), {
-        let controller = controller.clone();
-        let index = index.clone();
-        move |&has_scene| {
-            if has_scene {
-                with_lesson_index(&controller, move |loaded| index.set(loaded.ok()));
-            }
-        }
-    });
-    let scenes = index.as_ref().map_or(&[][..], |index| &index.scenes);
+    let index = controller.state().page.library.known_index().unwrap_or_default();
+    let scenes = &index.scenes;
     let includes_uploads = use_node_ref();
     let length = snapshot.link.len();
     let time = draw::wording::format_time(snapshot.time_us).replace(' ', "\u{a0}");
@@ -178,7 +166,7 @@ fn Sections(props: &Props) -> Html {
                 />
             </section>
             <section class="demonstration-offer">
-                { crate::app::demonstration::render_offer(controller) }
+                { crate::place::demonstration::render_offer(&controller.activity()) }
             </section>
             { crate::app::share::embed::render_sections(controller, &snapshot.link) }
             <section>
@@ -273,11 +261,8 @@ fn render_earlier_session(
 
 fn export_script(controller: &Rc<Controller>) {
     let log = session_until_now(controller).log_until_moment();
-    let scenes = match &controller.state().activities.learning.index {
-        IndexState::Loaded(index) => index.scenes.clone(),
-        _ => Vec::new(),
-    };
-    download(script::FILE_NAME, script::export(&log, &scenes).as_bytes());
+    let index = controller.state().page.library.known_index().unwrap_or_default();
+    download(script::FILE_NAME, script::export(&log, &index.scenes).as_bytes());
 }
 
 fn open_file(controller: &Rc<Controller>, event: &Event) {
@@ -292,7 +277,7 @@ fn open_file(controller: &Rc<Controller>, event: &Event) {
     }
     let controller = Rc::clone(controller);
     read_text_file(&chosen, move |text| match text {
-        Ok(text) => drop(open_session(&controller, Source::File(text), None)),
+        Ok(text) => drop(open_session(&controller, Source::File(text), false)),
         Err(text) => controller
             .dispatch(PageEvent::Notice(fill("The file could not be read: {0}", &[&text]))),
     });

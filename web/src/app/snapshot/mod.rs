@@ -1,6 +1,6 @@
 //! The snapshot explorer's state, and the requests that it sends to its worker.
 //!
-//! It is not part of [`crate::app::state::State`] or of the session, so nothing of the file can reach a
+//! It is not part of [`crate::activity::state::State`] or of the session, so nothing of the file can reach a
 //! link, a session file or the browser's storage.
 
 pub(crate) mod input;

@@ -1,13 +1,14 @@
 //! The editor of demonstrations, and presenting the timed lesson that it makes.
 
 use super::page::{AfterStep, Page};
+use crate::activity::event::Signal::{FollowScript, LineEntered};
 use crate::activity::learner::progress::Progress;
 use crate::activity::lesson::Phase;
 use crate::activity::lesson::update::LessonEvent::*;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::page::PageEvent;
-use crate::app::demonstration::drafts::{OPEN_KEY, load_all, words};
-use crate::app::demonstration::update::{Editor, EditorEvent, StepEdit, Surroundings};
+use crate::place::demonstration::drafts::{OPEN_KEY, load_all, words};
+use crate::place::demonstration::update::{Editor, EditorEvent, StepEdit, Surroundings};
 use crate::views::Tab;
 use frame::session::LineResult;
 use frame::{FromLab, session};
@@ -153,16 +154,16 @@ fn the_teacher_leaves_the_script_and_the_next_key_returns_to_it() {
             talk(&mut page, 3);
         }
         let paused_us = page.state.session.frame.time_us;
-        assert!(!page.state.has_left_script());
+        assert!(!page.has_left_script());
 
         page.send(LineEntered("get other".into()));
         page.enter("get other");
         talk(&mut page, 9);
-        assert!(page.state.has_left_script() && page.state.session.frame.time_us > paused_us);
+        assert!(page.has_left_script() && page.state.session.frame.time_us > paused_us);
 
         page.send(if leaves_before_step { PlaySolution } else { NextStep });
         talk(&mut page, 9);
-        assert!(!page.state.has_left_script());
+        assert!(!page.has_left_script());
         assert!(page.terminal().contains(&"put a") && !page.terminal().contains(&"get other"));
         assert!(page.terminal().contains(&"get b"));
         if leaves_before_step {
@@ -203,7 +204,7 @@ fn the_run_button_plays_the_recording_from_anywhere_and_is_no_help() {
             talk(&mut page, 9);
             let run = page.run();
             assert_eq!((run.phase, run.is_helped, run.predicted), (Phase::Passed, false, Some(1)));
-            assert!(!page.state.has_left_script());
+            assert!(!page.has_left_script());
             page.send(NextStep);
         }
         assert_eq!(commands(&page), script(), "{strays}");
@@ -221,7 +222,7 @@ fn a_learner_who_types_the_script_stays_on_it_at_any_pace() {
                 talk(&mut page, turns);
                 assert!(
                     !page.learning().is_next_in_script(&page.state, &line)
-                        && !page.state.has_left_script()
+                        && !page.has_left_script()
                 );
             }
             talk(&mut page, 3);
@@ -291,13 +292,13 @@ fn the_slides_of_a_timed_lesson_are_played_without_a_trace_in_the_progress() {
         talk(&mut page, 3);
         page.send(PlaySolution);
         talk(&mut page, 3);
-        let run = page.state.activities.learning.active_run();
+        let run = page.learning().active_run();
         assert_eq!((run.step_index, &run.phase), (at, &Phase::Passed));
     }
 
     page.send(EndSolution);
     talk(&mut page, 1);
-    let run = page.state.activities.learning.active_run();
+    let run = page.learning().active_run();
     assert_eq!((run.step_index, &run.phase), (0, &Phase::Open));
     assert_eq!((Progress::load(&page.stores), page.state.session.branches.all.len()), (before, 1));
 }

@@ -2,19 +2,19 @@
 
 use super::page::Page;
 use crate::activity::drill::Phase;
-use crate::activity::drill::results::{Outcome, Results};
-use crate::activity::drill::set::DrillSet;
-use crate::activity::drill::update::DrillEvent;
-use crate::activity::drill::update::DrillEvent::{
-    BeginSet, EmptyLine, Hint, Look, Missed, Next, PatternsLoaded, Reset, RestoreSet, Skip,
-    Solution,
-};
+use crate::activity::drill::update::DrillEvent::{Hint, Look, Next, Reset, Skip, Solution};
+use crate::activity::event::Signal::EmptyLine;
+use crate::activity::learner::LearnerEvent::{BeginSet, Restore};
+use crate::activity::learner::drill_results::{Outcome, Results};
+use crate::activity::learner::drill_set::DrillSet;
+use crate::activity::learner::review::review;
 use crate::activity::screen::Stage;
 use crate::activity::update::Effect;
 use crate::activity::workbench::Event;
+use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::terminal::TerminalEvent;
-use crate::app::library::review::review;
 use crate::session::HOST;
+use crate::session::section::Section;
 use frame::FromLab;
 use std::rc::Rc;
 
@@ -26,10 +26,10 @@ fn outcomes(page: &Page) -> Vec<Outcome> {
 fn outcomes_after(before: fn(&mut Page)) -> Vec<Outcome> {
     let mut page = Page::new();
     page.open_drill("x", 1);
-    assert_eq!(page.state.activities.drill.phase, Phase::Open);
+    assert_eq!(page.drill().phase, Phase::Open);
     before(&mut page);
     page.enter("put x");
-    assert_eq!(page.state.activities.drill.phase, Phase::Passed);
+    assert_eq!(page.drill().phase, Phase::Passed);
     outcomes(&page)
 }
 
@@ -39,7 +39,11 @@ fn a_drill_is_recorded_once_with_the_help_that_it_needed() {
     assert_eq!(outcomes_after(|page| page.enter("bad flag")), [Outcome::Mistaken]);
     assert_eq!(outcomes_after(|page| page.send(Hint)), [Outcome::Hinted]);
     assert_eq!(outcomes_after(|page| page.send(Solution)), [Outcome::Failed]);
-    assert_eq!(outcomes_after(|page| page.send(Skip)), [Outcome::Failed]);
+
+    let mut page = Page::new();
+    page.open_drill("x", 1);
+    page.send(Skip);
+    assert_eq!(outcomes(&page), [Outcome::Failed]);
 }
 
 #[test]
@@ -51,7 +55,7 @@ fn neither_a_reload_nor_reset_takes_a_hint_back_or_records_a_drill_again() {
     page.reload();
     assert_eq!(page.terminal(), ["ls"]);
     page.send(Reset);
-    assert!(page.terminal().is_empty() && page.state.activities.drill.shows_hint);
+    assert!(page.terminal().is_empty() & page.drill().shows_hint);
     page.enter("put x");
     page.send(Reset);
     page.enter("put x");
@@ -91,7 +95,7 @@ fn the_nudge_precedes_the_hint_and_counts_as_help() {
     let mut page = Page::new();
     page.open_drill("ask", 1);
     let shown = |page: &Page| {
-        let drill = &page.state.activities.drill;
+        let drill = page.drill();
         (drill.shows_nudge, drill.shows_hint)
     };
     page.send(Hint);
@@ -106,7 +110,7 @@ fn the_nudge_precedes_the_hint_and_counts_as_help() {
 fn a_lookup_shows_neither_a_view_nor_tips() {
     let mut page = Page::new();
     page.open_drill("x", 1);
-    page.send(DrillEvent::Look);
+    page.send(Look);
     assert_eq!(page.state.stage(), Stage::Whole);
     page.open_drill("ask", 1);
     assert_eq!(page.state.stage(), Stage::Nothing);
@@ -130,8 +134,7 @@ fn begin_set(ids: &[&str]) -> Page {
 fn a_set_survives_a_reload_and_ends_with_its_outcomes() {
     let mut page = begin_set(&["x", "ask", "new"]);
     assert_eq!(page.state.stage(), Stage::Nothing);
-    let is_prepared =
-        |it: &Effect| matches!(it, Effect::PrepareDrill(it) if it.id == "ask" && it.seed == 8);
+    let is_prepared = |it: &Effect| matches!(it, Effect::Prepare(it) if it.options.seed == 8);
     assert!(page.effects.iter().any(is_prepared));
     page.enter("put x");
     page.send(Next);
@@ -141,11 +144,12 @@ fn a_set_survives_a_reload_and_ends_with_its_outcomes() {
     page.enter("put ask");
     page.send(Next);
     page.send(Skip);
-    assert!(matches!(page.effects.last(), Some(Effect::FinishSet)));
+    assert!(matches!(page.effects.last(), Some(Effect::LeaveFor(Section::Commands))));
 
-    page.state.activities.drill = Rc::default();
-    page.send(RestoreSet(None));
-    let set = page.state.activities.drill.set.clone().expect("the summary");
+    page.reload();
+    page.state.reduce(PageEvent::Section(Section::Commands));
+    page.send(Restore);
+    let set = page.learner().finished_set.clone().expect("the summary");
     let outcomes = Vec::from_iter(set.drills.iter().filter_map(|it| it.1));
     assert_eq!(outcomes, [Outcome::Clean, Outcome::Hinted, Outcome::Failed]);
 }
@@ -153,46 +157,47 @@ fn a_set_survives_a_reload_and_ends_with_its_outcomes() {
 #[test]
 fn an_empty_line_goes_on_only_once_the_pass_could_be_seen() {
     let mut page = begin_set(&["x", "ask"]);
-    assert!(!page.state.awaits_next_drill());
+    assert!(!page.state.takes_empty_line());
     page.enter("put x");
-    assert!(page.state.awaits_next_drill());
+    assert!(page.state.takes_empty_line());
     page.send(EmptyLine);
-    assert_eq!(page.owner.id, "x");
+    assert_eq!(page.drill().link.id.as_deref(), Some("x"));
     page.now_ms += 1_000;
     page.send(EmptyLine);
-    assert_eq!(page.owner.id, "ask");
+    assert_eq!(page.drill().link.id.as_deref(), Some("ask"));
 }
 
 #[test]
 fn a_drill_picks_its_release_and_the_next_returns_to_the_learners() {
     let mut page = Page::new();
-    Rc::make_mut(&mut page.state.activities.drill).release = "3.4".into();
+    page.state.page.drill_release = "3.4".into();
     page.open_drill("new", 1);
-    assert_eq!(page.state.activities.drill.phase, Phase::Open);
-    assert_eq!(page.state.activities.drill.release_for("new"), "3.7");
-    Rc::make_mut(&mut page.state.session.params).options.profile = "3.7".into();
+    assert_eq!(page.drill().phase, Phase::Open);
+    assert_eq!(page.state.session.params.options.profile, "3.7");
+
     page.open_drill("x", 1);
-    assert_eq!(page.state.activities.drill.release_for("x"), "3.4");
+    assert_eq!(page.state.session.params.options.profile, "3.4");
 }
 
 #[test]
-fn a_missed_exam_task_is_reviewed_on_the_next_day() {
+fn a_failed_drill_is_reviewed_on_the_next_day() {
     let mut page = Page::new();
-    page.open_drill("ask", 1);
-    page.send(Missed(vec!["x".into()]));
+    page.open_drill("x", 1);
+    page.send(Solution);
     assert_eq!(outcomes(&page), [Outcome::Failed]);
 
-    let drill = &page.state.activities.drill;
-    let day = drill.results.days().pop_first().expect("it was recorded");
-    assert_eq!(review(None, drill, day), Err(Some(day + 1)));
-    assert_eq!(review(None, drill, day + 1).expect("it is due").ids[0], "x");
+    let results = &page.learner().drills;
+    let patterns = page.state.page.library.patterns();
+    let day = results.days().pop_first().expect("it was recorded");
+    assert_eq!(review(None, results, patterns, day), Err(Some(day + 1)));
+    assert_eq!(review(None, results, patterns, day + 1).expect("it is due").ids[0], "x");
 }
 
 #[test]
 fn a_failed_download_is_reported() {
     let mut page = Page::new();
-    Rc::make_mut(&mut page.state.activities.drill).open = true;
-    page.send(PatternsLoaded(Err("offline".into())));
+    Rc::make_mut(&mut page.state.page.library).patterns = Some(Err("offline".into()));
+    page.open_drill("x", 1);
     let text = "The drills could not be loaded: offline";
-    assert_eq!(page.state.activities.drill.phase, Phase::Failed(text.into()));
+    assert_eq!(page.drill().phase, Phase::Failed(text.into()));
 }

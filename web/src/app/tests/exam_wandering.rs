@@ -2,8 +2,7 @@
 //! storage and site updates. A cluster is modelled as its list of commands.
 
 use crate::activity::learner::exam_store::AttemptPlace;
-use crate::activity::{Activity, ActivityKind};
-use crate::app::controller::sessions::{Outgoing, Presence, Sessions};
+
 use crate::browser::storage::{MemoryStorage, Storage, Stores};
 use crate::browser::stored;
 use frame::GoalView;
@@ -15,6 +14,7 @@ use test_support::wandering::{Step, steps};
 const SEEDS: u64 = 400;
 const STEPS: usize = 80;
 const TASKS: [&str; 2] = ["a", "b"];
+const PLAYGROUND: &str = "seed=1";
 const NEEDS_VERSION: &str = "solve version ";
 
 /// An exam's seed and a task's id.
@@ -36,8 +36,8 @@ fn exam(version: u32) -> Exam {
 
 #[derive(Clone, Default)]
 struct Cluster {
-    /// Never changes.
-    owner: Activity,
+    /// The query that opens it.
+    owner: String,
     key: String,
     /// Each with a unique time.
     commands: Vec<(u64, String)>,
@@ -46,7 +46,9 @@ struct Cluster {
 
 impl Cluster {
     fn task(&self) -> Option<TaskKey> {
-        let Reference::Exam { seed, task, .. } = Reference::parse(&self.owner.id)? else {
+        let Reference::Exam { seed, task, .. } =
+            Reference::parse(self.owner.strip_prefix("lesson=")?)?
+        else {
             return None;
         };
         Some((seed, task?))
@@ -69,7 +71,7 @@ impl Cluster {
 
 struct Tab {
     stores: Stores,
-    sessions: Sessions<Cluster>,
+    suspended: Vec<Cluster>,
     shown: Cluster,
     version: u32,
     /// The points that were earned in this tab, and that no command or reset has given up since.
@@ -86,21 +88,20 @@ impl Tab {
         self.with_place(*seed, |place| place.load().task(id).cloned().expect("it has both tasks"))
     }
 
-    fn open(&mut self, owner: Activity, now: u64) {
-        if *self.sessions.owner() == owner {
+    fn open(&mut self, owner: &str, now: u64) {
+        if self.shown.owner == owner {
             return;
         }
-        let suspended = self.sessions.take(owner.kind).filter(|(known, _)| *known == owner);
-        let incoming = suspended.map(|(_, cluster)| cluster).unwrap_or_else(|| {
+        let known = self.suspended.iter().position(|it| it.owner == owner);
+        let incoming = known.map(|at| self.suspended.remove(at)).unwrap_or_else(|| {
             let key = format!("{}{now}", stored::KEY_PREFIX);
-            let mut cluster = Cluster { owner: owner.clone(), key, ..Cluster::default() };
+            let mut cluster = Cluster { owner: owner.into(), key, ..Cluster::default() };
             cluster.replay(cluster.task().and_then(|it| self.stored_task(&it).session).as_deref());
             cluster
         });
-        let session = std::mem::replace(&mut self.shown, incoming);
-        let ended =
-            self.sessions.enter(owner.clone(), Some(Outgoing { session, can_suspend: true }));
-        assert!(ended.iter().all(|it| it.owner.kind == owner.kind), "another activity's ended");
+        self.suspended.push(std::mem::replace(&mut self.shown, incoming));
+        // Only one session of each kind keeps running.
+        self.suspended.retain(|it| it.owner.split('=').next() != owner.split('=').next());
     }
 
     /// Checks the goals of the shown task, as the page does every second.
@@ -150,14 +151,10 @@ impl Tab {
     /// Enters a command, and stores the session as the page does. Returns whether that succeeded.
     fn enter(&mut self, now: u64, command: &str) -> bool {
         self.shown.commands.push((now, command.into()));
-        let query = match self.shown.owner.kind {
-            _ if self.shown.task().is_some() => return false,
-            ActivityKind::Playground => "seed=1",
-            ActivityKind::Lesson => "lesson=v1",
-            ActivityKind::Drill => "drill=put",
-            ActivityKind::Story => "story=1",
-            ActivityKind::Puzzle => "puzzle=elect",
-        };
+        if self.shown.task().is_some() {
+            return false;
+        }
+        let query = &self.shown.owner;
         let value = format!("{now}\t1\t{query}\tls\n{}", self.shown.recording());
         stored::write(&*self.stores.shared, &self.shown.key, &value, None)
     }
@@ -165,8 +162,7 @@ impl Tab {
     /// Keeps the shown session and the tab's storage. Work that was only in memory is lost.
     fn reload(&mut self, version: u32) {
         self.stores.memory = Rc::new(MemoryStorage::default());
-        self.sessions = Sessions::default();
-        self.sessions.enter(self.shown.owner.clone(), None);
+        self.suspended.clear();
         self.shown.observed = None;
         self.version = version;
     }
@@ -192,8 +188,9 @@ impl Browser {
                 tab: Rc::new(MemoryStorage::default()),
                 memory: Rc::new(MemoryStorage::default()),
             },
-            sessions: Sessions::default(),
+            suspended: Vec::new(),
             shown: Cluster {
+                owner: PLAYGROUND.into(),
                 key: format!("{}tab{number}", stored::KEY_PREFIX),
                 ..Cluster::default()
             },
@@ -213,21 +210,18 @@ impl Browser {
         let task = self.tabs[0].shown.task();
         let tab = &mut self.tabs[0];
         match (step, task) {
-            (Step::OpenPlayground, _) => tab.open(Activity::default(), now),
-            (Step::OpenLesson, _) => tab.open(ActivityKind::Lesson.with_id("v1"), now),
-            (Step::OpenDrill, _) => tab.open(ActivityKind::Drill.with_id("put"), now),
+            (Step::OpenPlayground, _) => tab.open(PLAYGROUND, now),
+            (Step::OpenLesson, _) => tab.open("lesson=v1", now),
+            (Step::OpenDrill, _) => tab.open("drill=put", now),
             (Step::OpenTask { attempt, task }, _) => {
                 let seed = 6 + attempt as u64;
-                tab.open(
-                    ActivityKind::Lesson.with_id(&format!("exam.cka.{seed}.{}", TASKS[task])),
-                    now,
-                );
+                tab.open(&format!("lesson=exam.cka.{seed}.{}", TASKS[task]), now);
                 tab.with_place(seed, |it| {
                     it.update(&mut |it| _ = it.started_ms.get_or_insert(now))
                 });
             }
             (Step::Work, _) => {
-                if tab.enter(now, "ls") && tab.shown.owner.kind == ActivityKind::Playground {
+                if tab.enter(now, "ls") && tab.shown.owner == PLAYGROUND {
                     self.playground = Some(tab.shown.key.clone());
                 }
             }
@@ -267,10 +261,6 @@ impl Browser {
             .iter()
             .any(|tab| tab.stores.tab.keys().iter().any(|key| key.starts_with("etcd-lab.exam")));
         for tab in &mut self.tabs {
-            assert_eq!(*tab.sessions.owner(), tab.shown.owner);
-            let shown =
-                ActivityKind::ALL.map(|kind| tab.sessions.presence(kind) == Presence::Shown);
-            assert_eq!(shown.iter().filter(|is_shown| **is_shown).count(), 1);
             for task in [6, 7].into_iter().flat_map(|seed| TASKS.map(|id| (seed, id.to_string()))) {
                 let points = tab.stored_task(&task).points();
                 let least = tab.earned.get(&task).max(self.durable.get(&task));

@@ -1,15 +1,16 @@
 //! Lessons: predictions, hints, finished steps and the learner's place.
 
 use super::page::Page;
-use crate::activity::event::ActivityEvent;
+use crate::activity::Activity;
+use crate::activity::explanation::asks_why;
+use crate::activity::learner::LearnerEvent;
 use crate::activity::learner::progress::{Progress, StepOutcome};
+use crate::activity::learner::progress_file;
 use crate::activity::lesson::Phase;
 use crate::activity::lesson::sequence::Onward;
 use crate::activity::lesson::update::LessonEvent::*;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
-use crate::app::state::explanation::asks_why;
-use crate::app::state::progress_file;
 use crate::browser::storage::{MemoryStorage, Storage};
 use frame::FromLab;
 use std::rc::Rc;
@@ -62,10 +63,10 @@ fn no_bet_is_taken_after_the_experiment_or_changed_after_the_first_command() {
 fn the_verdict_comes_at_once_and_a_click_ends_a_replay_that_was_asked_for() {
     let mut page = at_step(0);
     page.enter("put a");
-    assert_eq!(page.state.onward(), Onward::NextStep);
+    assert_eq!(page.onward(), Onward::NextStep);
 
     page.send(WatchAgain);
-    assert_eq!(page.state.onward(), Onward::Reveal);
+    assert_eq!(page.onward(), Onward::Reveal);
     page.send(Continue);
     assert_eq!((page.run().step_index, page.run().is_explained), (0, true));
     page.send(Continue);
@@ -113,8 +114,8 @@ fn a_finished_step_is_read_again_without_touching_the_session() {
     let log = page.state.session.branches.clone();
     page.send(Read(0));
     assert_eq!((page.run().step_index, page.run().predicted), (0, Some(1)));
-    assert_eq!(page.learning().shown_place(), Some(("v1".into(), "a".into())));
-    assert_eq!(page.learning().learner.progress.last_position, Some(("v1".into(), "b".into())));
+    assert_eq!(page.learning().shown_link().step.as_deref(), Some("a"));
+    assert_eq!(page.learner().progress.last_position, Some(("v1".into(), "b".into())));
     page.send(Continue);
     assert_eq!((page.run().step_index, page.terminal().len()), (1, 3));
     page.send(Read(2));
@@ -193,11 +194,11 @@ fn a_progress_file_is_merged_and_another_file_is_refused() {
     solve(&mut page, "a");
     let mut other = at_step(1);
     solve(&mut other, "b");
-    other.send(ActivityEvent::Import("PNG".into()));
-    assert!(matches!(other.learning().import_result, Some(Err(_))));
-    other.send(ActivityEvent::Import(page.learning().learner.progress.to_text()));
+    other.send(LearnerEvent::Import("PNG".into()));
+    assert!(matches!(other.state.page.library.import_result, Some(Err(_))));
+    other.send(LearnerEvent::Import(page.learner().progress.to_text()));
     assert_eq!(["a", "b"].map(|id| outcome(&other, id)), [Some(StepOutcome::Unaided); 2]);
-    assert!(matches!(other.learning().import_result, Some(Ok(_))));
+    assert!(matches!(other.state.page.library.import_result, Some(Ok(_))));
 }
 
 /// Stored values with every kind of record, each as the page writes it.
@@ -242,8 +243,8 @@ fn a_progress_file_moves_everything_and_loading_it_again_changes_nothing() {
 
         let mut second = Page::new();
         for file in [file.replace('\n', "\r\n"), file] {
-            second.send(ActivityEvent::Import(file));
-            assert_eq!(second.learning().load_error, None);
+            second.send(LearnerEvent::Import(file));
+            assert!(matches!(second.state.page.library.import_result, Some(Ok(_))));
             for (key, text) in &stored {
                 assert_eq!(second.stores.read(key).as_ref(), Some(text), "seed {seed}");
             }
@@ -254,11 +255,11 @@ fn a_progress_file_moves_everything_and_loading_it_again_changes_nothing() {
 #[test]
 fn the_damaged_lines_of_a_progress_file_are_reported_and_the_others_loaded() {
     let mut page = Page::new();
-    page.send(ActivityEvent::Import(
+    page.send(LearnerEvent::Import(
         "etcd-lab progress 1\n\nday v1 x\ndrill 7\nexam 0 ?\nstep v1 a alone".into(),
     ));
     assert_eq!(outcome(&page, "a"), Some(StepOutcome::Unaided));
-    let error = page.learning().import_result.clone().unwrap().unwrap_err();
+    let error = page.state.page.library.import_result.clone().unwrap().unwrap_err();
     assert!(error.ends_with("3 in all, beginning at line 3."), "{error}");
 }
 
@@ -298,8 +299,10 @@ fn an_exam_is_never_explained_and_an_incident_only_once_it_is_resolved() {
         [("v1", [true; 2]), ("incident.quota.1", [false, true]), ("exam.cka.1", [false; 2])]
     {
         let mut page = at_step(0);
-        let learning = Rc::make_mut(&mut page.state.activities.learning);
+        let Activity::Lesson(learning) = &mut page.state.activity else { panic!("no lesson") };
+        let learning = Rc::make_mut(learning);
         Rc::make_mut(learning.lesson.as_mut().expect("a lesson")).id = id.into();
+        learning.link.lesson = id.into();
         page.send(Question::Leader);
         let is_open = page.state.session.diagram.question.is_some();
         solve(&mut page, "a");

@@ -2,31 +2,34 @@
 //!
 //! In that model a goal's check is a line that must have run in the step, and so is an experiment.
 
-use crate::activity::drill::results::Results;
-use crate::activity::drill::update::DrillEvent;
-use crate::activity::event::{ActivityEvent, SessionEvent};
+use crate::activity::Activity;
+use crate::activity::drill::DrillState;
+use crate::activity::event::{ActivityEvent, SessionEvent, Signal};
+use crate::activity::handle::PageRequest;
 use crate::activity::learner::assignment::AssignmentEvent;
-use crate::activity::learner::progress::Progress;
+use crate::activity::learner::{Learner, StorageRetention};
+use crate::activity::lesson::sequence::Onward;
 use crate::activity::lesson::update::LessonEvent;
-use crate::activity::lesson::{LearningState, Run};
+use crate::activity::lesson::{LessonState, Run};
+use crate::activity::link::Link;
 use crate::activity::puzzle::update::PuzzleEvent;
+use crate::activity::rules::update;
+use crate::activity::state::State;
 use crate::activity::update::{Effect, Environment};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::terminal::TerminalEvent;
-use crate::activity::{Activity, ActivityKind, drill};
-use crate::app::state::State;
-use crate::app::state::rules::update;
 use crate::browser::storage::{MemoryStorage, Stores};
 use crate::session::HOST;
-use crate::session::branches::{BranchEvent, Branches, PendingSeek, SeekTarget};
+use crate::session::branches::{BranchEvent, Branches, PendingSeek, Recording, SeekTarget};
+use crate::session::params::{LessonLink, Params};
 use crate::session::state::Position;
 use crate::widgets::ByIdentity;
 use drills::Pattern;
 use frame::board::{Board, Puzzle, Verdict};
 use frame::session::{Moment, RecordedInput, SeekResult, SessionInput};
 use frame::{
-    Drill, Frame, FromLab, Goal, GoalView, Lesson, LessonStep, Question, Step, StepEvaluation,
-    ToLab, Value, session,
+    Frame, FromLab, Goal, GoalView, Lesson, LessonStep, Question, Step, StepEvaluation, ToLab,
+    Value, session,
 };
 use practice::{Experiment, Guidance};
 use std::cell::Cell;
@@ -86,9 +89,9 @@ fn patterns() -> Vec<Pattern> {
     drills.into_iter().map(pattern).collect()
 }
 
-pub(super) fn puzzle() -> ByIdentity<Puzzle> {
+fn puzzle() -> Rc<Puzzle> {
     let puzzle = Puzzle { id: PUZZLE.into(), ..Puzzle::default() };
-    ByIdentity(Rc::new(puzzle))
+    Rc::new(puzzle)
 }
 
 /// The walkthrough that each step of the lesson has.
@@ -107,15 +110,17 @@ pub(super) struct Page {
     stop_us: Option<u64>,
     pub(super) state: State,
     pub(super) stores: Stores,
-    pub(super) owner: Activity,
+
     /// Advances with every event.
     pub(super) now_ms: u64,
     /// The effects that the model does not carry out.
     pub(super) effects: Vec<Effect>,
-    session: u64,
+    /// The recording for which the shown activity is loading.
+    opening: Option<Recording>,
     last_call: Cell<u64>,
     messages: VecDeque<FromLab>,
-    timers: Vec<LessonEvent>,
+    events: VecDeque<ActivityEvent>,
+    timers: Vec<ActivityEvent>,
 }
 
 impl Page {
@@ -137,17 +142,23 @@ impl Page {
             is_held: false,
             stop_us: None,
             stores,
-            owner: Activity::default(),
+
             now_ms,
             effects: Vec::new(),
-            session: 1,
+            opening: None,
+            events: VecDeque::new(),
             last_call: Cell::new(0),
             messages: VecDeque::new(),
             timers: Vec::new(),
         };
-        page.learning_mut().edit_learner().progress =
-            Progress::load(&page.stores).unwrap_or_default();
-        Rc::make_mut(&mut page.state.activities.drill).results = Results::load(&page.stores);
+        page.state.page.learner = Rc::new(Learner::load(&page.stores, StorageRetention::Permanent));
+        let library = Rc::make_mut(&mut page.state.page.library);
+        library.patterns = Some(Ok(ByIdentity(Rc::new(patterns()))));
+        let scene =
+            frame::Scene { name: draw::story::KUBERNETES_SCENE.into(), ..Default::default() };
+        let index = frame::LessonIndex { scenes: vec![scene], ..Default::default() };
+        library.index = Some(Ok(ByIdentity(Rc::new(index))));
+        library.contents = Some(Err("the model has no paths".into()));
         page.send(AssignmentEvent::Restore(None));
         page
     }
@@ -159,52 +170,49 @@ impl Page {
         let log = old.state.session.branches.log().until(old.state.session.moment());
         let target = SeekTarget { branch: 0, moment: log.end(), plays: true };
         self.after_step = old.after_step;
-        self.start_session(old.owner.clone());
-        self.state.session.branches = Rc::new(Branches::from_log(log));
-        match old.owner.kind {
-            ActivityKind::Lesson => {
-                self.load_lesson();
-                let session = self.session;
-                self.learning_mut().begin_run(session, old.run().step_index, true);
-                self.seek(target);
-                self.receive(FromLab::Ready);
-            }
-            ActivityKind::Drill => {
-                Rc::make_mut(&mut self.state.session.params).options.seed =
-                    old.state.session.params.options.seed;
-                let drill = Rc::make_mut(&mut self.state.activities.drill);
-                *drill =
-                    drill.with_new_drill(Drill { id: old.owner.id.clone(), ..Drill::default() });
-                drill.resume_target = Some(target);
-                if old.state.activities.drill.is_in_set() {
-                    let seed = old.state.session.params.options.seed;
-                    self.send(DrillEvent::RestoreSet(Some((old.owner.id.clone(), seed))));
-                }
-                self.receive(FromLab::Ready);
-            }
-            ActivityKind::Puzzle => self.open_puzzle(old.is_won()),
-            _ => {}
+        if old.state.puzzle().is_some() {
+            return self.open_puzzle(old.is_won());
         }
+        self.state.session.params = Rc::clone(&old.state.session.params);
+        self.begin(
+            old.state.activity.link(),
+            Some(Recording { branches: Branches::from_log(log), target }),
+        );
+        self.deliver();
     }
 
-    pub(super) fn learning(&self) -> &LearningState {
-        &self.state.activities.learning
+    pub(super) fn learning(&self) -> &LessonState {
+        self.state.lesson().expect("a lesson is shown")
     }
 
-    fn learning_mut(&mut self) -> &mut LearningState {
-        Rc::make_mut(&mut self.state.activities.learning)
+    pub(super) fn drill(&self) -> &DrillState {
+        self.state.drill().expect("a drill is shown")
+    }
+
+    pub(super) fn learner(&self) -> &Learner {
+        &self.state.page.learner
+    }
+
+    pub(super) fn onward(&self) -> Onward {
+        self.learning().onward(&self.state)
+    }
+
+    pub(super) fn has_left_script(&self) -> bool {
+        self.learning().has_left_script(&self.state)
     }
 
     /// The run that the lesson pane shows.
     pub(super) fn run(&self) -> Run {
-        self.learning().run_to_read().unwrap_or_else(|| self.learning().run_to_render())
+        self.learning()
+            .run_to_read(self.learner())
+            .unwrap_or_else(|| self.learning().run_to_render())
     }
 
     /// The output under the step's prediction, once that is marked.
     pub(super) fn evidence(&self) -> Option<String> {
         let run = self.run();
         let is_marked =
-            self.learning().is_marked(&run, false) && !self.state.onward().withholds_verdict();
+            self.learning().is_marked(&run, false) && !self.onward().withholds_verdict();
         run.evidence.as_deref().filter(|_| is_marked).map(String::from)
     }
 
@@ -212,22 +220,36 @@ impl Page {
         self.state.terminal.console.blocks.iter().map(|block| block.line.as_str()).collect()
     }
 
-    fn start_session(&mut self, owner: Activity) {
-        self.state = State::new((*self.state.session.params).clone()).with_page_state(&self.state);
-        (self.session, self.owner) = (self.session + 1, owner);
-        self.messages.clear();
-        if self.owner.kind != ActivityKind::Lesson && self.learning().lesson.is_some() {
-            self.learning_mut().leave();
-            self.send(LessonEvent::SavePlace);
-        }
-        if self.owner.kind != ActivityKind::Drill {
-            let results = self.state.activities.drill.results.clone();
-            self.state.activities.drill = Rc::default();
-            Rc::make_mut(&mut self.state.activities.drill).results = results;
-        }
+    /// Shows an activity, and tells it to load.
+    fn begin(&mut self, link: Link, opening: Option<Recording>) {
+        let is_playground = link == Link::Playground;
+        let mut state = State::waiting(link, &self.state.session.params);
+        (state.session.is_opening, state.session.is_waiting) = (opening.is_some(), !is_playground);
+        self.exchange(state);
+        self.opening = opening;
+        self.events.push_back(Signal::Start.into());
     }
 
-    fn load_lesson(&mut self) {
+    fn exchange(&mut self, state: State) {
+        self.state = state.with_page_state(&self.state);
+        self.messages.clear();
+        self.timers.clear();
+        self.events.retain(ActivityEvent::is_for_page);
+    }
+
+    /// Gives the shown activity a new cluster.
+    fn start(&mut self, options: frame::SessionOptions) {
+        let params = Params { options, ..(*self.state.session.params).clone() };
+        self.exchange(State { activity: self.state.activity.clone(), ..State::new(params) });
+        self.events.push_back(Signal::Started { setup_call: None }.into());
+    }
+
+    pub(super) fn open(&mut self, link: Link) {
+        self.begin(link, None);
+        self.deliver();
+    }
+
+    fn load_lesson(&self) -> LessonEvent {
         let guidance = |id: &str| Guidance {
             experiment: Some(Experiment { offer: vec![format!("get {id}")] }),
             question: (self.after_step == AfterStep::Why).then(|| "leader".into()),
@@ -236,10 +258,7 @@ impl Page {
         };
         let steps = STEPS.map(guidance).into();
         let lesson = if self.is_timed { timed_lesson() } else { lesson() };
-        let learning = self.learning_mut();
-        learning.open = true;
-        learning.add_guidance(&lesson, steps);
-        learning.load(lesson);
+        LessonEvent::Loaded(Ok(Rc::new((lesson, steps))))
     }
 
     pub(super) fn open_lesson(&mut self, step: usize) {
@@ -249,24 +268,20 @@ impl Page {
 
     /// Opens the lesson without waiting for its set-up.
     pub(super) fn start_lesson(&mut self, step: usize) {
-        self.start_session(ActivityKind::Lesson.with_id("v1"));
-        self.load_lesson();
-        let session = self.session;
-        self.learning_mut().begin_run(session, step, false);
-        self.receive(FromLab::Ready);
+        self.open(Link::Lesson(LessonLink {
+            lesson: "v1".into(),
+            step: Some((*STEPS.get(step).unwrap_or(&"end")).into()),
+        }));
     }
 
     /// Opens a drill that passes after `put ID`.
     pub(super) fn open_drill(&mut self, id: &str, seed: u64) {
-        Rc::make_mut(&mut self.state.session.params).options.seed = seed;
-        Rc::make_mut(&mut self.state.activities.drill).phase = drill::Phase::Preparing;
-        self.send(DrillEvent::Request(Some(id.into()), seed));
+        self.open(Link::drill(Some(id.into()), seed));
     }
 
     /// Opens the puzzle at its start, or at a finished solution.
     pub(super) fn open_puzzle(&mut self, is_won: bool) {
-        self.start_session(ActivityKind::Puzzle.with_id(PUZZLE));
-        self.state.session.branches = Rc::new(Branches::from_log(puzzle().start()));
+        self.open(Link::Puzzle(PUZZLE.into()));
         self.show_position(is_won);
     }
 
@@ -274,7 +289,7 @@ impl Page {
         let verdict = Some(if is_won { Verdict::Won(None) } else { Verdict::Open });
         let position = Position { board: Board::default(), verdict };
         self.state.session.board.position = Some(ByIdentity(Rc::new(position)));
-        self.send(PuzzleEvent::Moved(puzzle()));
+        self.send(PuzzleEvent::Moved);
     }
 
     pub(super) fn is_won(&self) -> bool {
@@ -290,7 +305,7 @@ impl Page {
 
     /// Sends an event, and lets the lab answer. No time passes.
     pub(super) fn send(&mut self, event: impl Into<ActivityEvent>) {
-        self.handle(event.into());
+        self.events.push_back(event.into());
         self.deliver();
     }
 
@@ -318,13 +333,12 @@ impl Page {
         self.now_ms += 10;
         let env = Environment {
             stores: self.stores.clone(),
-            session: self.session,
-            owner: self.owner.clone(),
+
             last_call: &self.last_call,
             has_queued_input: false,
             shows_diagram: self.state.shows_diagram(),
-            learner: Rc::clone(&self.learning().learner),
-            index: self.learning().known_index(),
+            language: "en".into(),
+            seed: self.now_ms,
             now_ms: self.now_ms,
             today: 100,
         };
@@ -333,25 +347,25 @@ impl Page {
         }
     }
 
-    fn receive(&mut self, message: FromLab) {
-        self.messages.push_back(message);
-        self.deliver();
-    }
-
     fn deliver(&mut self) {
-        while let Some(message) = self.messages.pop_front() {
-            let event = SessionEvent::from_message(&message);
-            self.state.reduce(Event::FromLab(message));
-            self.handle(event.into());
+        loop {
+            if let Some(event) = self.events.pop_front() {
+                self.handle(event);
+            } else if let Some(message) = self.messages.pop_front() {
+                self.events.push_back(SessionEvent::from_message(&message).into());
+                self.state.reduce(Event::FromLab(message));
+            } else {
+                return;
+            }
         }
     }
 
     fn perform(&mut self, effect: Effect) {
         match effect {
             Effect::Send(message) => self.answer(message),
-            Effect::EnterPlayerLine(line) => {
+            Effect::EnterLine(line, entered) => {
                 let call = self.exec(&line);
-                self.handle(LessonEvent::PlayerLineEntered(call).into());
+                self.events.push_back(entered(call));
             }
             Effect::RunLines(lines) => _ = self.exec(&lines.join("\n")),
             Effect::Seek(target) => self.seek(target),
@@ -362,22 +376,32 @@ impl Page {
                 self.seek(SeekTarget { branch, moment, plays: true });
             }
             Effect::After(_, event) => self.timers.push(event),
-            Effect::StartLesson(step) => self.open_lesson(step),
-            Effect::LoadDrills => {
-                self.handle(DrillEvent::PatternsLoaded(Ok(ByIdentity(Rc::new(patterns())))).into())
-            }
-            Effect::OpenDrill(id, seed) => self.open_drill(&id, seed),
-            Effect::StartDrill(drill) => {
-                self.start_session(ActivityKind::Drill.with_id(&drill.id));
-                let state = Rc::make_mut(&mut self.state.activities.drill);
-                *state = state.with_drill_and_pattern(*drill);
+            Effect::Emit(event) => self.events.push_back(event),
+            Effect::Load(_, event) => self.events.push_back(match self.state.activity {
+                Activity::Lesson(_) => self.load_lesson().into(),
+                Activity::Puzzle(_) => PuzzleEvent::Loaded(Ok(puzzle())).into(),
+                _ => event,
+            }),
+            Effect::Start(cluster) => {
+                self.start(cluster.options);
                 self.messages.push_back(FromLab::Ready);
             }
-            Effect::LeaveLesson => self.start_session(Activity::default()),
-            Effect::LeavePuzzle if self.owner.kind == ActivityKind::Puzzle => {
-                self.start_session(Activity::default())
+            Effect::Replay(recording) => {
+                let Recording { branches, target } =
+                    recording.or(self.opening.take()).expect("there is a recording");
+                self.start(branches.log().options.clone());
+                self.state.session.branches = Rc::new(branches);
+                self.seek(target);
+                self.messages.push_back(FromLab::Ready);
             }
-            Effect::KeepMoves(key) => self.stores.write_own(&key, "moves"),
+            Effect::Request(PageRequest::Open(link)) => self.begin(link, None),
+            Effect::End(links) if links.iter().any(|it| self.state.activity.is_named_by(it)) => {
+                self.begin(Link::Playground, None)
+            }
+            left @ (Effect::GoBack | Effect::LeaveFor(_)) => {
+                self.begin(Link::Playground, None);
+                self.effects.push(left);
+            }
             other => self.effects.push(other),
         }
     }
@@ -386,7 +410,7 @@ impl Page {
         let call = self.last_call.get() + 1;
         self.last_call.set(call);
         self.state.reduce(TerminalEvent::LineSent { call, host: HOST.into(), line: line.into() });
-        self.handle(LessonEvent::Attempt(line.into()).into());
+        self.events.push_back(Signal::Attempt(line.into()).into());
         self.answer(ToLab::Exec { call, host: HOST.into(), line: line.into() });
         call
     }

@@ -7,7 +7,7 @@ use crate::activity::lesson::slides::Slide;
 use crate::activity::lesson::update::LessonEvent::*;
 use crate::activity::lesson::view::format_step_position;
 use crate::activity::workbench::page::PageEvent;
-use crate::app::presenting::{NextAction, next_presenter_action};
+use crate::place::presenting::{NextAction, next_presenter_action};
 use frame::Lesson;
 
 fn presented() -> Page {
@@ -54,7 +54,7 @@ fn a_presenter_reveals_each_answer_and_then_the_summary_without_earning_a_score(
         page.send(NextStep);
     }
 
-    let progress = page.learning().learner.progress.clone();
+    let progress = page.learner().progress.clone();
     for expected in [(1, true), (1, true), (2, true), (2, false)] {
         page.send(Conclude);
         assert_eq!((page.learning().right_answers(), page.learning().can_conclude()), expected);
@@ -63,13 +63,13 @@ fn a_presenter_reveals_each_answer_and_then_the_summary_without_earning_a_score(
         page.send(PreviousSlide);
         assert_eq!((page.learning().right_answers(), page.learning().can_conclude()), expected);
     }
-    assert_eq!(page.learning().learner.progress, progress);
+    assert_eq!(page.learner().progress, progress);
 }
 
 /// The step, whether its answer is shown, and the commands that the cluster has run.
 fn slide(page: &mut Page) -> (usize, bool, Vec<String>) {
     (0..4).for_each(|_| page.wait());
-    assert!(!page.state.has_left_script());
+    assert!(!page.has_left_script());
     let inputs = page.state.session.branches.applied_inputs().iter();
     let commands = Vec::from_iter(inputs.filter_map(|it| it.what.command()));
     assert_eq!(page.terminal(), commands);

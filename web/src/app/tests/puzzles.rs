@@ -1,9 +1,9 @@
 //! Puzzles: hints, and how a win counts.
 
-use super::page::{PUZZLE, Page, puzzle};
+use super::page::{PUZZLE, Page};
 use crate::activity::learner::assignment::AssignmentEvent;
-use crate::activity::learner::progress::StepOutcome;
-use crate::activity::puzzle::update::{PuzzleEvent, STEP, progress_name};
+use crate::activity::learner::progress::{PUZZLE_STEP as STEP, StepOutcome, puzzle_name};
+use crate::activity::puzzle::update::PuzzleEvent;
 use classroom::{Assignment, Item, Outcome, Work};
 
 /// The lesson and the puzzle, with a time limit.
@@ -17,7 +17,7 @@ pub(super) fn assignment(allows_hints: bool) -> AssignmentEvent {
 }
 
 pub(super) fn work(page: &Page) -> &Work {
-    &page.learning().learner.classroom.active.as_ref().expect("there is an assignment").work
+    &page.learner().classroom.active.as_ref().expect("there is an assignment").work
 }
 
 fn outcome_after(before: fn(&mut Page)) -> Option<StepOutcome> {
@@ -25,17 +25,14 @@ fn outcome_after(before: fn(&mut Page)) -> Option<StepOutcome> {
     page.open_puzzle(false);
     before(&mut page);
     page.show_position(true);
-    page.learning().learner.progress.step_outcome(&progress_name(PUZZLE), STEP)
+    page.learner().progress.step_outcome(&puzzle_name(PUZZLE), STEP)
 }
 
 #[test]
 fn the_last_hint_and_a_finished_solution_count_as_help_also_after_a_reload() {
-    assert_eq!(
-        outcome_after(|page| page.send(PuzzleEvent::Hint(puzzle()))),
-        Some(StepOutcome::Unaided)
-    );
+    assert_eq!(outcome_after(|page| page.send(PuzzleEvent::Hint)), Some(StepOutcome::Unaided));
     let hints = |page: &mut Page| {
-        (0..3).for_each(|_| page.send(PuzzleEvent::Hint(puzzle())));
+        (0..3).for_each(|_| page.send(PuzzleEvent::Hint));
         page.reload();
     };
     assert_eq!(outcome_after(hints), Some(StepOutcome::Helped));
@@ -57,7 +54,7 @@ fn a_second_learner_gets_a_fresh_board_a_running_clock_and_their_own_mark() {
         page.show_position(first_wins);
         page.send(AssignmentEvent::HandIn);
         page.send(AssignmentEvent::StartAsNewLearner);
-        assert_eq!(page.stores.read_own(&page.learning().learner.moves_key(PUZZLE)), None);
+        assert_eq!(page.stores.read_own(&page.learner().moves_key(PUZZLE)), None);
         assert_eq!(work(&page).started_ms, None);
         page.open_puzzle(false);
         assert!(work(&page).started_ms.is_some());
@@ -72,10 +69,10 @@ fn in_an_assignment_any_hint_is_help_or_is_refused() {
         let mut page = Page::new();
         page.send(assignment(allows_hints));
         page.open_puzzle(false);
-        page.send(PuzzleEvent::Hint(puzzle()));
+        page.send(PuzzleEvent::Hint);
         page.show_position(true);
         assert_eq!(
-            (page.learning().learner.puzzle_hints(PUZZLE), work(&page).outcome(1, STEP)),
+            (page.learner().puzzle_hints(PUZZLE), work(&page).outcome(1, STEP)),
             (hints, outcome)
         );
     }

@@ -29,7 +29,7 @@ fn passed(after_step: AfterStep, window: (i32, i32)) -> Page {
 
 /// Presses the button, and lets a view report three steps.
 fn press(page: &mut Page) {
-    page.send(page.state.onward().event());
+    page.send(page.onward().event());
     page.wait();
     let steps = WalkthroughEvent::Steps(vec![draw::Step::default(); 3]);
     page.state.session.diagram.reduce_walkthrough(steps);
@@ -46,16 +46,13 @@ fn one_button_leads_to_the_next_step_and_the_verdict_comes_only_with_the_outcome
     ] {
         let mut page = passed(after_step, window);
         for onward in expected {
-            assert_eq!((page.state.onward(), page.evidence()), (*onward, None), "{expected:?}");
+            assert_eq!((page.onward(), page.evidence()), (*onward, None), "{expected:?}");
             press(&mut page);
         }
-        assert_eq!(
-            (page.state.onward(), page.evidence()),
-            (Onward::NextStep, Some("$ get a".into()))
-        );
+        assert_eq!((page.onward(), page.evidence()), (Onward::NextStep, Some("$ get a".into())));
 
         press(&mut page);
-        assert_eq!((page.run().step_index, page.state.onward()), (1, Onward::Task));
+        assert_eq!((page.run().step_index, page.onward()), (1, Onward::Task));
         assert_eq!(page.state.session.diagram.walkthrough, None);
         assert!(window != PHONE || page.state.page.pane == Pane::Lesson);
     }
@@ -69,16 +66,16 @@ fn time_alone_never_changes_the_button_or_the_phase() {
         page.open_lesson(0);
         let mut phases = Vec::new();
         let mut look = |page: &mut Page| {
-            let onward = page.state.onward();
+            let onward = page.onward();
             page.wait();
-            assert_eq!(page.state.onward(), onward);
+            assert_eq!(page.onward(), onward);
             phases.push(StepPhase::of(&page.run(), onward).as_str());
         };
         look(&mut page);
         page.send(Bet(1));
         look(&mut page);
         page.enter("put a");
-        while page.state.onward() != Onward::NextStep {
+        while page.onward() != Onward::NextStep {
             look(&mut page);
             press(&mut page);
         }
@@ -135,7 +132,7 @@ fn watching_again_hides_the_verdict() {
     (0..4).for_each(|_| press(&mut page));
     assert!(page.evidence().is_some());
     page.send(WatchAgain);
-    assert_eq!((page.state.onward(), page.evidence()), (Onward::Advance, None));
+    assert_eq!((page.onward(), page.evidence()), (Onward::Advance, None));
 }
 
 #[test]
@@ -145,7 +142,7 @@ fn the_whole_answer_hides_the_verdict_until_the_button_closes_it() {
     page.send(why::Question::Leader);
     let call = page.state.session.diagram.question.as_ref().expect("it was asked").call;
     page.state.reduce(Event::FromLab(frame::FromLab::Timeline { call, answer: Vec::new() }));
-    assert_eq!((page.state.onward(), page.evidence()), (Onward::Close, None));
+    assert_eq!((page.onward(), page.evidence()), (Onward::Close, None));
     press(&mut page);
     assert!(page.evidence().is_some() && !page.state.session.is_explaining());
 }
@@ -162,10 +159,10 @@ fn leaving_a_walkthrough_in_any_way_shows_the_verdict() {
     for (number, leave) in ways.into_iter().enumerate() {
         let mut page = passed(AfterStep::Follow, PHONE);
         (0..2).for_each(|_| press(&mut page));
-        assert_eq!(page.state.onward(), Onward::Advance);
+        assert_eq!(page.onward(), Onward::Advance);
         leave(&mut page);
         page.wait();
-        assert_eq!(page.state.onward(), Onward::NextStep, "way {number}");
+        assert_eq!(page.onward(), Onward::NextStep, "way {number}");
         assert!(page.evidence().is_some(), "way {number}");
     }
 }
@@ -175,12 +172,12 @@ fn the_views_own_follow_button_begins_the_walkthrough_and_another_command_drops_
     let mut page = passed(AfterStep::Follow, LAPTOP);
     press(&mut page);
     page.send(ActivityEvent::Help);
-    assert_eq!(page.state.onward(), Onward::Advance);
+    assert_eq!(page.onward(), Onward::Advance);
 
     let mut page = passed(AfterStep::Follow, LAPTOP);
     press(&mut page);
     page.enter("get b");
-    assert_eq!(page.state.onward(), Onward::NextStep);
+    assert_eq!(page.onward(), Onward::NextStep);
 }
 
 #[test]
@@ -190,6 +187,6 @@ fn an_experiment_on_a_copy_marks_the_bet_and_costs_the_step_nothing() {
     page.wait();
     assert_eq!((page.run().predicted, page.evidence()), (Some(1), Some("$ get a".into())));
     press(&mut page);
-    let outcome = page.learning().learner.progress.step_outcome("v1", "a");
+    let outcome = page.learner().progress.step_outcome("v1", "a");
     assert_eq!((page.run().step_index, outcome), (1, Some(StepOutcome::Unaided)));
 }

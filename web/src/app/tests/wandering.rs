@@ -3,18 +3,19 @@
 //!
 //! Beside the page runs a model of what each learner has done, which never reads the page's records.
 
-use super::page::{PUZZLE, Page, STEPS, puzzle};
+use super::page::{PUZZLE, Page, STEPS};
 use super::puzzles::{assignment, work};
-use crate::activity::drill::results::Results;
+use super::story::story;
 use crate::activity::drill::update::DrillEvent;
 use crate::activity::learner::assignment::AssignmentEvent;
-use crate::activity::learner::progress::Progress;
+use crate::activity::learner::drill_results::Results;
+use crate::activity::learner::progress::{PUZZLE_STEP as STEP, Progress};
 use crate::activity::lesson::Phase;
 use crate::activity::lesson::update::LessonEvent;
-use crate::activity::puzzle::update::{PuzzleEvent, STEP};
-use crate::activity::story::Story;
+use crate::activity::link::Link;
+use crate::activity::puzzle::update::PuzzleEvent;
 use crate::activity::story::update::StoryEvent;
-use crate::activity::{ActivityKind, story};
+use crate::activity::{Activity, story};
 use crate::browser::storage::MemoryStorage;
 use classroom::Outcome;
 use primitives::SplitMix64;
@@ -48,16 +49,16 @@ impl Visit {
     /// `detail` selects a step or an option.
     fn perform(&mut self, kind: usize, detail: usize) {
         let page = &mut self.tabs[0];
-        let is_open = page.learning().open && page.run().phase == Phase::Open;
-        let step = STEPS.get(page.run().step_index).copied().filter(|_| is_open);
+        let run = page.state.lesson().map(|_| page.run()).filter(|it| it.phase == Phase::Open);
+        let step = run.and_then(|it| STEPS.get(it.step_index).copied());
         let mut help = |id: Option<&'static str>| {
             self.learner.helped.extend(id.filter(|id| !self.learner.solved.contains(id)))
         };
-        match (kind, page.owner.kind) {
+        match (kind, page.state.activity.clone()) {
             (0 | 1, _) => page.open_lesson(detail),
             (2, _) => page.open_drill("x", page.now_ms),
             (3, _) => page.open_puzzle(false),
-            (4, _) if !page.learning().is_showing_solution() => page.reload(),
+            (4, _) if !page.state.is_showing_solution() => page.reload(),
             (5, _) if self.is_assigned => {
                 page.send(AssignmentEvent::StartAsNewLearner);
                 self.learner = Learner::default();
@@ -68,15 +69,20 @@ impl Visit {
                 self.drills_passed.swap(0, 1);
             }
             (6, _) if !self.is_assigned => self.shared.quota_bytes.set((detail == 0).then_some(0)),
-            (7, _) => {
-                let before = *page.state.activities.story.get_or_insert(Story::default());
-                page.send([StoryEvent::Forward, StoryEvent::Back, StoryEvent::Bet(1)][detail]);
-                let after = page.state.activities.story.expect("it stays open");
+            (7, shown) => {
+                if !matches!(shown, Activity::Story(_)) {
+                    page.open(Link::Story(Default::default()));
+                }
+                let before = story(page);
+                page.send(
+                    [StoryEvent::Forward, StoryEvent::Back, StoryEvent::Bet(1)][detail].clone(),
+                );
+                let after = story(page);
                 assert!(after.bet.is_none() || after.phase != story::Phase::Before);
                 assert!(after.place.scene.abs_diff(before.place.scene) <= 1);
             }
-            (_, ActivityKind::Lesson) => match (kind % 11, step) {
-                (0 | 1, Some(id)) if !page.learning().is_showing_solution() => {
+            (_, Activity::Lesson(_)) => match (kind % 11, step) {
+                (0 | 1, Some(id)) if !page.state.is_showing_solution() => {
                     page.enter(&format!("put {id}"));
                     self.learner.solved.insert(id);
                 }
@@ -94,18 +100,18 @@ impl Visit {
                 (8, _) => page.send(LessonEvent::Read(detail)),
                 _ => page.send(LessonEvent::Continue),
             },
-            (_, ActivityKind::Drill) => match kind % 5 {
+            (_, Activity::Drill(_)) => match kind % 5 {
                 0 => page.send(DrillEvent::Hint),
                 1 => page.send(DrillEvent::Reset),
                 2 => page.enter("bad flag"),
                 _ => page.enter("put x"),
             },
-            (_, ActivityKind::Puzzle) if page.is_won() => {}
-            (_, ActivityKind::Puzzle) if kind.is_multiple_of(3) => {
+            (_, Activity::Puzzle(_)) if page.is_won() => {}
+            (_, Activity::Puzzle(_)) if kind.is_multiple_of(3) => {
                 help(Some(STEP));
-                page.send(PuzzleEvent::Hint(puzzle()));
+                page.send(PuzzleEvent::Hint);
             }
-            (_, ActivityKind::Puzzle) => {
+            (_, Activity::Puzzle(_)) => {
                 page.show_position(true);
                 self.learner.solved.insert(STEP);
             }
@@ -116,15 +122,16 @@ impl Visit {
 
     fn check_rules(&mut self) {
         let page = &self.tabs[0];
-        let run = page.run();
-        let is_live = page.learning().reading.is_none();
-        if let Some(evidence) = page.evidence().filter(|_| page.learning().open && is_live) {
-            let experiment = format!("get {}", STEPS[run.step_index]);
-            assert!(page.lines_of_step().contains(&experiment.as_str()), "marked too early");
-            assert_eq!(evidence, format!("$ {experiment}"));
+        if page.state.lesson().is_some() {
+            let run = page.run();
+            if let Some(evidence) = page.evidence().filter(|_| page.learning().reading.is_none()) {
+                let experiment = format!("get {}", STEPS[run.step_index]);
+                assert!(page.lines_of_step().contains(&experiment.as_str()), "marked too early");
+                assert_eq!(evidence, format!("$ {experiment}"));
+            }
+            assert_ne!(run.phase, Phase::Preparing, "the set-up hangs");
         }
-        assert!(!page.learning().open || run.phase != Phase::Preparing, "the set-up hangs");
-        let now = page.learning().learner.progress.clone();
+        let now = page.learner().progress.clone();
         for id in STEPS {
             assert!(now.step_outcome("v1", id) >= self.progress[0].step_outcome("v1", id), "{id}");
         }
@@ -148,10 +155,10 @@ impl Visit {
             assert!(is_unmarked || solved.contains(id) || helped.contains(id), "{id}");
         }
         let is_untouched = |id: &str| !helped.contains(id) && !solved.contains(id);
-        assert!(!is_untouched(STEP) || page.learning().learner.puzzle_hints(PUZZLE) == 0);
-        let step = STEPS.get(page.run().step_index).filter(|_| page.learning().open);
+        assert!(!is_untouched(STEP) || page.learner().puzzle_hints(PUZZLE) == 0);
+        let step = page.state.lesson().and_then(|_| STEPS.get(page.run().step_index));
         assert!(step.is_none_or(|id| !is_untouched(id) || page.run().hints == 0));
-        let is_working = matches!(page.owner.kind, ActivityKind::Lesson | ActivityKind::Puzzle);
+        let is_working = matches!(page.state.activity, Activity::Lesson(_) | Activity::Puzzle(_));
         assert!(!is_working || work(page).started_ms.is_some(), "the clock has not started");
     }
 }

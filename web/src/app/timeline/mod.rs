@@ -8,7 +8,7 @@ use super::controller::handle::{ControllerHandle, click_callback};
 use super::controller::timeline::{
     go_to_moment, go_to_time, seek_destination, switch_branch, toggle_comparison,
 };
-use super::state::State;
+use crate::activity::state::State;
 use crate::activity::workbench::Event;
 use crate::browser::language::{current_language, fill, say};
 use crate::session::branches::{Branches, branch_label};

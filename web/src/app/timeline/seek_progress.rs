@@ -1,11 +1,10 @@
 //! The progress of a long replay, with a button that stops it at the moment that it has reached.
 
+use crate::activity::state::State;
 use crate::activity::workbench::Event;
 use crate::app::controller::Controller;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
-use crate::app::controller::puzzle::{is_teachers, shown_puzzle};
 use crate::app::controller::seek::cancel_seek;
-use crate::app::state::State;
 use crate::browser::language::{fill, say};
 use crate::session::branches::{BranchEvent, PendingSeek, SeekTarget};
 use frame::Micros;
@@ -13,9 +12,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 pub(crate) fn render_seek_progress(controller: &ControllerHandle, state: &State) -> Html {
-    // The whiteboard does not wait for its session.
-    let is_drawing = shown_puzzle(controller).is_some_and(|id| is_teachers(&id));
-    let seeking = state.session.seeking.as_ref().filter(|_| !is_drawing);
+    let seeking = state.session.seeking.as_ref().filter(|_| state.waits_for_seeks());
     let Some(&PendingSeek { target, progress: Some((from_us, now_us)), .. }) = seeking else {
         return html! { <div class="seek-progress" hidden=true /> };
     };

@@ -1,10 +1,10 @@
 //! The time controls: pause, play, step, speed and the timeline.
 
+use crate::activity::state::State;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::timeline::{go_to_present, seek_destination, step_back};
 use crate::app::keyboard;
 use crate::app::lazy::{LazyComponent, render_lazy};
-use crate::app::state::State;
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{fill, say};
 use crate::widgets::icons::{Icon, render_icon};

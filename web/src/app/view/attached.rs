@@ -1,8 +1,8 @@
 //! The parts of a page that is attached to `etcd-lab up`: the bar with the endpoints or the reason
 //! for a lost connection, and the menu of blackholes, which takes the place of the time controls.
 
+use crate::activity::state::State;
 use crate::app::controller::handle::ControllerHandle;
-use crate::app::state::State;
 use crate::browser::language::{fill, say};
 use crate::views::diagram::link_actions;
 use crate::widgets::menu::render_menu;

@@ -3,11 +3,11 @@
 use super::cheat_sheet::open_cheat_sheet;
 use super::language_select::render_language_select;
 use super::nav::render_nav;
+use crate::activity::link::Link;
 use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::app::controller::address::open_link;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::new_cluster::switch_profile;
-use crate::app::controller::story::begin_story_number;
-use crate::app::library::update_library;
 use crate::app::share::open_share;
 use crate::app::share::resume::{render_resume_chip, render_way_back};
 use crate::browser::language::{fill, say};
@@ -19,6 +19,7 @@ use crate::widgets::render_if;
 use crate::widgets::text::{PRODUCT_NAME, group_digits};
 use draw::{plural, texts};
 use frame::Frame;
+use std::rc::Rc;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -86,7 +87,7 @@ fn render_search_field(props: &Props) -> Html {
     let controller = props.controller.clone();
     let oninput = Callback::from(move |event: InputEvent| {
         let query = event.target_unchecked_into::<HtmlInputElement>().value();
-        update_library(&controller, |library| library.query = query);
+        controller.change_state(|it| Rc::make_mut(&mut it.page.library).query = query);
     });
     html! {
         <input
@@ -111,7 +112,9 @@ fn render_items(props: &Props, release: &NodeRef) -> Html {
         render_item(
             testid,
             say(title),
-            click_callback(controller, move |it| begin_story_number(it, number)),
+            click_callback(controller, move |it| {
+                open_link(it, Link::Story(draw::story::Place { story: number, scene: 0 }))
+            }),
         )
     };
     html! {

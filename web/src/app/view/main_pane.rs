@@ -4,9 +4,9 @@ use super::action_bar::ActionBar;
 use super::splitter::{Splitter, SplitterId};
 use super::tabs::{self, Tabs};
 use crate::activity::screen::{Controls, Screen, Stage};
+use crate::activity::state::State;
 use crate::app::controller::handle::ControllerHandle;
 use crate::app::lazy::{LazyComponent, render_lazy};
-use crate::app::state::State;
 use crate::app::timeline::time_controls::{TimeControls, render_timeline_row};
 use crate::browser::language::say;
 use crate::session::replay::ShownCaption;
@@ -53,7 +53,7 @@ pub(crate) fn render_main_pane(
             data-lanes={state.lane_count().to_string()}
             data-share={share.map(Share::as_str)}
             data-own-headline={state.has_own_headline().to_string()}
-            data-spots={state.activities.learning.highlight_tokens()}
+            data-spots={screen.spots.clone()}
         >
             { render_if(parts.has_tabs, || html! { <Tabs ..tabs::Props::new(controller, state, screen) /> }) }
             <div class="stage-head" hidden={!has_head}>
@@ -74,7 +74,7 @@ pub(crate) fn render_main_pane(
                 }) }
             </div>
             { lazy_if(is_presenting, LazyComponent::SlideOutput) }
-            { render_if(parts.has_actions, || render_actions(controller, state, controls)) }
+            { render_if(parts.has_actions, || render_actions(controller, state, screen, controls)) }
             { render_lazy(controller, state, LazyComponent::Comparison) }
             if state.session.params.is_attached {
                 { lazy_if(parts.has_actions, LazyComponent::Blackholes) }
@@ -123,7 +123,12 @@ fn render_headline(
     }
 }
 
-fn render_actions(controller: &ControllerHandle, state: &State, controls: &Controls) -> Html {
+fn render_actions(
+    controller: &ControllerHandle,
+    state: &State,
+    screen: &Screen,
+    controls: &Controls,
+) -> Html {
     let diagram = &state.session.diagram;
     let has_note = state.shows_diagram()
         && diagram.selected.is_none()
@@ -143,7 +148,7 @@ fn render_actions(controller: &ControllerHandle, state: &State, controls: &Contr
                 selected={diagram.selected.clone()}
                 has_replay={diagram.replays.can_repeat() && !state.is_front_page()}
                 has_elections={!state.shows_single_control_plane()}
-                is_guided={state.activities.learning.is_guiding()}
+                is_guided={screen.is_guiding}
                 controls={controls.clone()}
             />
         </div>
@@ -189,7 +194,7 @@ fn render_diagram(controller: &ControllerHandle, state: &State, screen: &Screen)
     let diagram = &state.session.diagram;
     let attached = controller.lazy_functions.get().filter(|_| state.session.params.is_attached);
     let needs_logs = screen.controls.needs_logs || diagram.replays.is_about_logs();
-    let is_lesson_slide = state.activities.learning.is_presented(state);
+    let is_lesson_slide = state.has_lesson_slides();
     let hides_logs = state.page.tab == Some(Tab::Log)
         || ((screen.controls.is_calm || is_lesson_slide) && !needs_logs);
     html! {

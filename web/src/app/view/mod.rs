@@ -1,10 +1,11 @@
 //! The root component. Each render reads one snapshot of the state.
 
 pub(crate) mod action_bar;
-pub(crate) mod activities;
 pub(crate) mod attached;
 pub(crate) mod banner;
 pub(crate) mod cheat_sheet;
+pub(crate) mod chrome;
+mod dividers;
 pub(crate) mod header;
 pub(crate) mod help;
 pub(crate) mod language_select;
@@ -13,6 +14,8 @@ pub(crate) mod nav;
 pub(crate) mod offline;
 pub(crate) mod pane_nav;
 pub(crate) mod registry_offer;
+pub(crate) mod suggestions;
+pub(crate) mod welcome;
 
 pub(crate) mod scene_intro;
 pub(crate) mod setup_notice;
@@ -20,7 +23,6 @@ pub(crate) mod splitter;
 pub(crate) mod start_dialog;
 pub(crate) mod tabs;
 pub(crate) mod terminal;
-pub(crate) mod title;
 pub(crate) mod what_is_real;
 
 use super::controller::address::follow_section;
@@ -29,10 +31,9 @@ use super::controller::reports::use_reports;
 use super::controller::requests::focus_console;
 use super::grid::{Grid, Needs, Slot, StageContent, arrange};
 use super::lazy::{LazyComponent, render_lazy, use_second_module};
-use super::library::welcome::Welcome;
 use super::share::save::{has_way_back, resume_offer};
-use super::state::State;
-use crate::activity::screen::{Screen, Stage};
+use crate::activity::screen::{Page, Screen, Stage};
+use crate::activity::state::State;
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::activity::workbench::page::Dialog;
 use crate::activity::workbench::page::PageEvent;
@@ -40,6 +41,7 @@ use crate::browser::language::say;
 use crate::browser::site::Embed;
 use crate::widgets::extras::Selection;
 use crate::widgets::render_if;
+use welcome::Welcome;
 
 use crate::widgets::size::{Viewport, set_slide_scale, slide_scale, window_size};
 use banner::Banner;
@@ -118,7 +120,7 @@ fn primary_owner(state: &State, screen: &Screen, needs: &Needs, grid: &Grid) -> 
         () if is_guided && screen.controls.action.is_some() && !state.has_small_screen() => "stage",
         () if is_guided || !grid.shows(Slot::Stage) => "guide",
         () if state.session.diagram.replays.is_paused() && state.shows_diagram() => "replay",
-        () if state.activities.learning.is_guiding() && grid.shows(Slot::Guide) => "guide",
+        () if screen.is_guiding && grid.shows(Slot::Guide) => "guide",
         () if needs.stage == StageContent::Data || state.session.diagram.selected.is_some() => {
             "stage"
         }
@@ -174,21 +176,21 @@ pub(crate) fn App(props: &AppProps) -> Html {
     };
     let is_covered = state.page.library.is_open();
     let is_detached = state.session.params.is_attached && state.session.fatal.is_some();
-    let has_story = state.activities.story.is_some();
-    let has_panes = !has_story && !state.shows_board(controller);
+    let has_story = state.main_page() == Page::Own;
+    let has_panes = state.main_page() == Page::Panes;
     let has_strips = has_panes && state.has_strips();
     let lazy = |part| render_lazy(controller, &state, part);
     let lazy_if = |is_shown, part| render_if(is_shown, || lazy(part));
-    let learning = &state.activities.learning;
+
     html! {
         <div
             class={classes!("page", (has_story || state.is_cover()).then_some("plain"))}
             data-slide={slide.map(|it| it.names())}
             data-primary={primary_owner(&state, &screen, &needs, &grid)}
-            data-guided={learning.is_guiding().then_some("")}
+            data-guided={screen.is_guiding.then_some("")}
             data-pane={state.page.pane.as_str()}
             data-presenting={state.page.is_presenting.to_string()}
-            data-board={state.shows_board(controller).to_string()}
+            data-board={(state.main_page() == Page::Board).to_string()}
         >
             <button
                 class="unseen skip"
@@ -200,7 +202,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
             <Header
                 controller={controller.clone()}
                 is_hidden={has_story || !state.has_header(needs.has_words)}
-                place={nav::shown_place(controller, &state)}
+                place={state.place()}
                 query={state.page.library.query.clone()}
                 release={state.session.params.options.profile.clone()}
                 is_attached={state.session.params.is_attached}
@@ -224,7 +226,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                     controller={controller.clone()}
                     is_front_page={needs.is_front_page}
                     is_cover={state.is_cover()}
-                    has_progress={!learning.learner.progress.is_empty()}
+                    has_progress={!state.page.learner.progress.is_empty()}
                     next_lesson={lazy(LazyComponent::NextLesson)}
                     review={lazy(LazyComponent::WelcomeReview)}
                 />
@@ -247,8 +249,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                     { say("Keyboard, in the diagram") }
                 </div>
                 { lazy(LazyComponent::Library) }
-                { lazy(LazyComponent::LessonPane) }
-                { lazy(LazyComponent::DrillPanel) }
+                { lazy(LazyComponent::Guide) }
                 { lazy(LazyComponent::Demonstration) }
                 <ContextProvider<Selection> context={state.extras(&screen)}>
                     { render_main_pane(controller, &state, &screen) }

@@ -2,8 +2,8 @@
 
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::new_cluster::restart_cluster;
-use crate::app::library::view::cards::{render_scene_summary, scene_text};
 use crate::browser::language::say;
+use crate::place::library::view::cards::{render_scene_summary, scene_text};
 use frame::Scene;
 use std::rc::Rc;
 use yew::prelude::*;

@@ -1,9 +1,9 @@
 //! The notice over the terminal during a set-up, with the commands that wait for it.
 
 use crate::activity::guide::setup::render_progress_bar;
+use crate::activity::state::State;
 use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::input_queue::{is_holding_lines, queued_commands};
-use crate::app::state::State;
 use crate::browser::language::say;
 use yew::prelude::*;
 
@@ -13,9 +13,8 @@ const QUEUED_SHOWN: usize = 3;
 /// The notice that floats over the terminal while input has to wait.
 pub(crate) fn render_terminal_notice(controller: &ControllerHandle, state: &State) -> Html {
     let progress = state.setup_progress();
-    let queued =
-        [state.activities.learning.waiting_script_lines(), queued_commands(controller)].concat();
-    let is_waiting = state.activities.learning.demo_run.is_some() || is_holding_lines(controller);
+    let queued = [state.waiting_script_lines(), queued_commands(controller)].concat();
+    let is_waiting = state.is_showing_solution() || is_holding_lines(controller);
     if progress.is_none() && (queued.is_empty() || !is_waiting) {
         return html! { <div class="setup-notice" hidden=true /> };
     }

@@ -1,11 +1,11 @@
 //! The cluster menu: this cluster's seed and checks, and starting a new cluster or a scene.
 
 use super::header::format_check_summary;
-use crate::activity::lesson::{IndexState, LearningState};
+use crate::activity::workbench::library::Library;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::new_cluster::{start_from_query, start_scene};
-use crate::app::library::view::cards::scene_text;
 use crate::browser::language::{fill, say};
+use crate::place::library::view::cards::scene_text;
 use crate::widgets::modal::Modal;
 use crate::widgets::text::render_facts_list;
 use draw::texts;
@@ -20,7 +20,7 @@ pub(crate) struct Props {
     pub(crate) open: bool,
     pub(crate) frame: Rc<Frame>,
     pub(crate) options: SessionOptions,
-    pub(crate) learning: Rc<LearningState>,
+    pub(crate) library: Rc<Library>,
 }
 
 #[component]
@@ -177,9 +177,9 @@ fn render_select(
 }
 
 fn render_scenes(props: &Props) -> Html {
-    let scenes = match &props.learning.index {
-        IndexState::Loaded(index) => &index.scenes,
-        IndexState::Failed(text) => return html! { <p class="bad" role="alert">{ text }</p> },
+    let scenes = match &props.library.index {
+        Some(Ok(index)) => &index.scenes,
+        Some(Err(text)) => return html! { <p class="bad" role="alert">{ text }</p> },
         _ => return Html::default(),
     };
     let choice = |scene: &Scene| {

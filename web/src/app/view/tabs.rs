@@ -1,7 +1,8 @@
 //! The stage's tabs, and its menu of the other views and of their options.
 
-use crate::activity::drill::update::DrillEvent;
+use crate::activity::event::Signal;
 use crate::activity::screen::Screen;
+use crate::activity::state::State;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::{AddedControls, Layout, Pane};
 use crate::activity::workbench::page::{Dialog, PageEvent};
@@ -9,8 +10,6 @@ use crate::app::controller::Controller;
 use crate::app::controller::effects::notify;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::app::controller::second_module::with_second_module;
-use crate::app::presenting::set_presenting;
-use crate::app::state::State;
 use crate::browser::language::say;
 use crate::views::{Share, Tab, View};
 use crate::widgets::icons::{Icon, render_icon};
@@ -149,7 +148,7 @@ fn show(controller: &Rc<Controller>, target: Target) {
         Target::RegistryOffer => controller.dispatch(Event::OfferRegistry),
     }
     controller.dispatch(Event::Show(Pane::Cluster));
-    notify(controller, DrillEvent::Look);
+    notify(controller, Signal::ViewOpened);
 }
 
 #[component]
@@ -222,7 +221,7 @@ fn render_present_button(props: &Props) -> Html {
             class={classes!("borderless", "present", is_on.then_some("exit"))}
             title={say("Larger text and fewer controls, for a projector")}
             data-testid="present"
-            onclick={click_callback(&props.controller, move |it| set_presenting(it, !is_on))}
+            onclick={click_callback(&props.controller, move |it| crate::app::keyboard::present(it, !is_on))}
         >
             if is_on {
                 { say("Exit") }
@@ -288,7 +287,7 @@ fn render_options(props: &Props) -> Html {
             render_item(
                 "present",
                 say("Present"),
-                click_callback(controller, |it| set_presenting(it, true)),
+                click_callback(controller, |it| crate::app::keyboard::present(it, true)),
             )
         }),
         render_formats("stage-picture"),

@@ -1,11 +1,11 @@
 //! Gives the terminal its data.
 
 use crate::activity::screen::Screen;
+use crate::activity::state::State;
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::app::controller::handle::ControllerHandle;
 use crate::app::lazy::{LazyComponent, render_lazy};
-use crate::app::state::State;
-use crate::app::state::suggestions::suggestions;
+use crate::app::view::suggestions::suggestions;
 use crate::browser::dom::is_touch_screen;
 use crate::browser::language::say;
 use crate::browser::site::Embed;
@@ -64,7 +64,7 @@ pub(crate) fn render_terminal(
             .then_some("narrow"),
         (state.shows_diagram() && state.session.diagram.replays.stage() == Some("reply"))
             .then_some("replying"),
-        (state.activities.drill.open && screen.primary.is_some()).then_some("after-pass"),
+        (!screen.has_guide_pane && screen.primary.is_some()).then_some("after-pass"),
         (state.edited_file().is_some() || state.terminal.pager.is_some()).then_some("paging"),
     );
     html! {

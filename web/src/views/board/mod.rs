@@ -10,6 +10,7 @@ use crate::widgets::save_picture::render_picture_menu;
 use draw::board::{explain, move_count, played_label};
 use draw::log::LogGrid;
 use frame::board::{Board, BoardMember, Event, Move, Outcome, PlayedMove, Property};
+use frame::board::{Command, Rule};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -23,6 +24,11 @@ pub(crate) enum BoardEvent {
     Undo,
     /// Shows the diagram and the terminal instead.
     Hide,
+    Show,
+    /// Changes a rule or a disk.
+    Command(Command),
+    LeaveManualMode,
+    RestoreRules(Vec<Rule>),
 }
 
 #[derive(Properties, PartialEq)]

@@ -79,11 +79,23 @@ pub fn findings(source: &Source) -> Vec<String> {
 }
 
 /// The layers of the page, lowest first. A module may name only itself and lower layers.
-const PAGE_LAYERS: [&[&str]; 6] =
-    [&["browser"], &["widgets"], &["session"], &["terminal", "views"], &["activity"], &["app"]];
+const PAGE_LAYERS: [&[&str]; 7] = [
+    &["browser"],
+    &["widgets"],
+    &["session"],
+    &["terminal", "views"],
+    &["activity"],
+    &["place"],
+    &["app"],
+];
 
 /// The directories of `web/src/activity/` that are activities. Its other modules are shared.
 const ACTIVITIES: [&str; 4] = ["drill", "lesson", "puzzle", "story"];
+
+/// The methods of the page's state that return one activity's own.
+const ACTIVITY_ACCESSORS: [&str; 3] = [".lesson()", ".drill()", ".puzzle()"];
+const APP_KNOWS_NO_ACTIVITY: &str =
+    "the app sees no activity's insides; ask `State` or send a `Signal`";
 
 fn page_findings(Source { path, text }: &Source) -> Vec<String> {
     if !path.starts_with("web/src/") || path == "web/src/lib.rs" {
@@ -99,11 +111,20 @@ fn page_findings(Source { path, text }: &Source) -> Vec<String> {
     // The files beside those directories list each activity's events.
     let own_activity =
         module.get(2).filter(|it| path.starts_with(&format!("web/src/activity/{it}/")));
+    let is_app = module[1] == "app" && !path.starts_with("web/src/app/tests/");
     let problem = |name: &str| match Vec::from_iter(name.split("::"))[..] {
+        ["crate", "activity", name, ..] if is_app && ACTIVITIES.contains(&name) => {
+            Some(APP_KNOWS_NO_ACTIVITY)
+        }
+        [.., "Activity", variant]
+            if is_app && ACTIVITIES.contains(&variant.to_lowercase().as_str()) =>
+        {
+            Some(APP_KNOWS_NO_ACTIVITY)
+        }
         ["crate", "activity", other, ..] if own_activity.is_some_and(|own| own != other) => {
             ACTIVITIES
                 .contains(&other)
-                .then_some("an activity is named only by itself and by the app")
+                .then_some("an activity is named only by itself and by the files beside it")
         }
         ["crate", "views", view, ..] if own_view.is_some_and(|own| own != view) => {
             // The types of the table of views are for all of them.
@@ -114,10 +135,15 @@ fn page_findings(Source { path, text }: &Source) -> Vec<String> {
         }
         _ => None,
     };
-    let names = referenced_paths(&module, &mask_without_tests(text)).into_iter();
-    names
-        .filter_map(|(line, name)| Some(format!("{path}:{line}: {name}: {}", problem(&name)?)))
-        .collect()
+    let code = mask_without_tests(text);
+    let names = referenced_paths(&module, &code).into_iter();
+    let named = names
+        .filter_map(|(line, name)| Some(format!("{path}:{line}: {name}: {}", problem(&name)?)));
+    let accessed = (1..).zip(code.lines()).filter(|_| is_app).filter_map(|(number, line)| {
+        let accessor = ACTIVITY_ACCESSORS.iter().find(|it| line.contains(**it))?;
+        Some(format!("{path}:{number}: {accessor}: {APP_KNOWS_NO_ACTIVITY}"))
+    });
+    named.chain(accessed).collect()
 }
 
 fn rule_findings(rule: &Rule, path: &str, text: &str) -> Vec<String> {
@@ -206,6 +232,12 @@ mod tests {
     fn the_imports_of_the_page_point_one_way() {
         for (file, text, count) in [
             ("app/a.rs", "use crate::{activity::State, views::keys::Row};", 0),
+            ("app/a.rs", "use crate::activity::lesson::LessonState;", 1),
+            ("app/a.rs", "fn f() { if let Activity::Drill(it) = &state.activity {} }", 1),
+            ("app/a.rs", "fn f() { state.lesson().map(|it| it.run) }", 1),
+            ("app/a.rs", "fn f() { resume(Activity::is_playground) }", 0),
+            ("app/tests/a.rs", "fn f() { state.lesson() }", 0),
+            ("place/a.rs", "use crate::{activity::lesson::A, app::B};", 1),
             ("activity/a.rs", "fn f() { crate::app::start() }", 1),
             ("activity/drill/a.rs", "use crate::activity::{drill::A, workbench::B};", 0),
             ("activity/drill/mod.rs", "use super::lesson::A;", 1),

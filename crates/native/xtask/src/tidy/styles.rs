@@ -15,7 +15,9 @@ const PAGE_SHEETS: [&str; 2] = ["web/src/app/layout.css", "web/styles/"];
 const PAGE: [&str; 5] = ["html", "body", "#app", ".page", "main"];
 /// The attributes of the root element.
 const SURROUNDINGS: [&str; 3] = ["[data-embed", "[data-missing", "[data-attached"];
-/// The elements around a view, which only the app's sheets may name.
+/// The sheets that put views on the stage.
+const STAGE_SHEETS: [&str; 2] = ["web/src/app/", "web/src/place/"];
+/// The elements around a view, which only those may name.
 const STAGE: [&str; 4] = [".cluster", ".stage-body", ".stage-head", ".tab-bar"];
 
 /// Findings about one style sheet of the page.
@@ -76,7 +78,10 @@ fn find_fault(path: &str, selector: &str) -> Option<&'static str> {
         Some("no :has() on the page or a pane; let Rust give it a class")
     } else if reaches_up && !styles_page {
         Some("a style sheet must not reach up to the page; give its own component a class")
-    } else if names_any(selector, &STAGE) && !path.starts_with("web/src/app/") && !styles_page {
+    } else if names_any(selector, &STAGE)
+        && !STAGE_SHEETS.iter().any(|it| path.starts_with(it))
+        && !styles_page
+    {
         Some("a view must not name its ancestors; move the rule to web/src/app/stage.css")
     } else {
         None

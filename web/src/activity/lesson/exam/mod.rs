@@ -3,30 +3,26 @@
 //! Only the open task's cluster runs. The others are recorded sessions in the [`Attempt`], which are
 //! replayed when the candidate returns to them. Only the second wasm module calls this code.
 
+pub(crate) mod update;
 pub(crate) mod view;
 
-use super::LearningState;
+use super::LessonState;
+use crate::activity::workbench::library::Library;
 use crate::widgets::ByIdentity;
-use practice::{Attempt, Exam, InputsHash, Reference, TaskAttempt};
-use std::rc::Rc;
+use practice::{Attempt, Exam, InputsHash, Reference};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct ExamState {
-    /// The stored attempt at the exam that was shown last. Comparing it by identity keeps that code
-    /// out of the first download.
-    pub(crate) attempt: Option<ByIdentity<Attempt>>,
-    /// A task's cluster is settling before the next task or the result is shown.
-    pub(crate) is_grading: bool,
-    /// The lesson id of the task that was reset last, and its work before that.
-    pub(crate) before_reset: Option<ByIdentity<(String, TaskAttempt)>>,
-    /// The number of the session that was observed last, and its inputs then.
-    pub(crate) observed: Option<(u64, InputsHash)>,
-    /// The recording that was replayed last, until its replay has been observed.
-    pub(crate) replayed: Option<Rc<str>>,
+    /// The task that the lesson is, if it is one.
+    pub(crate) task: Option<ByIdentity<TaskRef>>,
+    /// The cluster is settling before the next task or the result is shown.
+    grading: Option<update::Grading>,
+    /// The session's inputs when it was observed last.
+    observed: Option<InputsHash>,
 }
 
 /// One task of one attempt.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) struct TaskRef {
     pub(crate) exam: Exam,
     pub(crate) seed: u64,
@@ -34,6 +30,14 @@ pub(crate) struct TaskRef {
 }
 
 impl TaskRef {
+    /// The task that a lesson id names, if it names one.
+    pub(super) fn find(lesson: &str, library: &Library) -> Option<TaskRef> {
+        let Reference::Exam { id, seed, task } = Reference::parse(lesson)? else { return None };
+        let exam = library.catalogue()?.exam(&id)?.drawn(seed);
+        let position = exam.tasks.iter().position(|it| Some(&it.scenario.id) == task.as_ref())?;
+        Some(TaskRef { exam, seed, position })
+    }
+
     pub(crate) fn id(&self) -> &str {
         &self.exam.tasks[self.position].scenario.id
     }
@@ -49,12 +53,8 @@ pub(crate) fn unsettled_task(attempt: &Attempt, exam: &Exam) -> Option<usize> {
     attempt.tasks.iter().take(exam.tasks.len()).position(|task| task.is_settling)
 }
 
-impl LearningState {
-    /// The task that a lesson id names, if it names one.
-    pub(crate) fn exam_task(&self, lesson: &str) -> Option<TaskRef> {
-        let Reference::Exam { id, seed, task } = Reference::parse(lesson)? else { return None };
-        let exam = self.practice.catalogue()?.exam(&id)?.drawn(seed);
-        let position = exam.tasks.iter().position(|it| Some(&it.scenario.id) == task.as_ref())?;
-        Some(TaskRef { exam, seed, position })
+impl LessonState {
+    pub(crate) fn is_grading(&self) -> bool {
+        self.exam.grading.is_some()
     }
 }

@@ -1,9 +1,9 @@
 //! An incident's debrief: its impact, root cause and timeline, and the post-mortem that inspired it.
 
-use crate::activity::handle::PageRequest;
 use crate::activity::lesson::view::Props;
 use crate::activity::lesson::view::prose::render_blocks;
 use crate::activity::lesson::{Run, localised_card_text};
+use crate::activity::link::Link;
 use crate::browser::language;
 use crate::browser::language::{fill, say};
 use draw::plural;
@@ -156,10 +156,10 @@ fn render_event_list(events: &[(u64, Event)]) -> Html {
 
 /// Links to the lessons that teach what the incident needs.
 fn render_related_lessons(props: &Props, ids: &[String]) -> Html {
-    let cards = props.learning.cards().iter().filter(|card| ids.contains(&card.id));
+    let cards = props.library.cards().iter().filter(|card| ids.contains(&card.id));
     let link = |card: &frame::LessonCard| {
         let text = localised_card_text(card, &language::current_code())?;
-        let onclick = props.page.callback(PageRequest::OpenLesson(card.id.clone()));
+        let onclick = props.page.callback(Link::lesson(card.id.clone()));
         Some(html! {
             <li>
                 <button class="link-like" lang={text.language.clone()} {onclick}>

@@ -9,7 +9,6 @@ use super::view::prose::render_blocks;
 use super::view::step::{render_goals, render_hints};
 use super::view::{Props, render_back_button, render_reset_button, render_status};
 use super::{Phase, Run};
-use crate::activity::handle::PageRequest;
 use crate::browser::language::{fill, say};
 use draw::wording::format_minutes;
 use frame::{Lesson, LessonStep};
@@ -35,17 +34,17 @@ pub(crate) fn render_incident(
     };
     let page = &props.page;
     let is_over = is_over(run);
-    let incident = props.learning.practice.catalogue().and_then(|it| it.incident(&id));
+    let incident = props.library.catalogue().and_then(|it| it.incident(&id));
     let (content, actions) = match incident.filter(|_| is_over) {
         Some(incident) => {
-            let again = page.callback(PageRequest::OpenIncident(id.clone()));
+            let again = page.callback(LessonEvent::Repeat);
             let actions = html! {
                 <>
                     { page.render_button(
                         say("More incidents"),
                         "primary wide",
                         "incident-more",
-                        PageRequest::LeaveLesson,
+                        LessonEvent::Leave,
                     ) }
                     <button key="again" data-testid="incident-again" onclick={again}>
                         { say("Repeat with new details") }

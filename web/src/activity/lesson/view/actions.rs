@@ -238,9 +238,8 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
     let is_busy = is_copy || run.phase != Phase::Open || run.is_playing() || run.is_skipped;
     let hints = step.hints.len().saturating_sub(run.hints);
     let is_assigned = props.learning.assigned_item().is_some();
-    let is_presentable = props.learning.is_demonstration() && !is_assigned;
-    let first = if !is_presentable && (!step.hints.is_empty() || !props.learning.is_demonstration())
-    {
+    let is_presentable = props.learning.is_demonstration && !is_assigned;
+    let first = if !is_presentable && (!step.hints.is_empty() || !props.learning.is_demonstration) {
         action(
             say("Hint"),
             say("Show the next hint"),

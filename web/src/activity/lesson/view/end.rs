@@ -3,7 +3,6 @@
 use super::Props;
 use super::prose::render_blocks;
 use super::question::QuestionView;
-use crate::activity::handle::PageRequest;
 use crate::activity::learner::progress::StepOutcome;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{localised_card_text, timed};
@@ -51,7 +50,7 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
     let has_questions = (0..lesson.quiz.len()).any(|at| !is_hidden(at));
     let title = say(if has_questions { "Check your understanding" } else { "Summary" });
     let right = learning.right_answers();
-    let outcomes = lesson.steps.iter().map(|step| learning.step_outcome(&step.id));
+    let outcomes = lesson.steps.iter().map(|step| learning.step_outcome(&step.id, &props.learner));
     let unaided = outcomes.filter(|outcome| *outcome == Some(StepOutcome::Unaided)).count();
     // A demonstration is watched, so it has no score. Nor does it lead to the course's next lesson.
     let is_demonstration = timed::is_timed(lesson);
@@ -131,5 +130,5 @@ pub(crate) fn render_actions(props: &Props) -> Html {
             fill("Next lesson: {0}", &[&title]).into()
         }
     };
-    props.page.render_button(label, class, "lesson-following", PageRequest::OpenNextLesson)
+    props.page.render_button(label, class, "lesson-following", LessonEvent::OpenFollowing)
 }

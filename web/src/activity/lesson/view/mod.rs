@@ -14,11 +14,13 @@ pub(crate) mod step_bar;
 use super::screen::{Lead, StepPhase};
 use super::sequence::Onward;
 use super::update::LessonEvent;
-use super::{LearningState, Phase, Run, incident};
+use super::{LessonState, Phase, Run, incident};
 use crate::activity::guide::setup::{SetupProgress, render_progress_bar};
 use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::learner::Learner;
 use crate::activity::learner::progress::StepOutcome;
 use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::library::{self, Library};
 use crate::browser::language::{fill, say};
 use crate::browser::site::Embed;
 use crate::session::branches::Branches;
@@ -37,11 +39,11 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) page: ActivityHandle,
-    pub(crate) learning: Rc<LearningState>,
-    /// A drill has the guide's place, or a section covers the panes.
+    pub(crate) learning: Rc<LessonState>,
+    pub(crate) learner: Rc<Learner>,
+    pub(crate) library: Rc<Library>,
+    /// A section covers the panes.
     pub(crate) is_covered: bool,
-    /// The id of the lesson or task that owns the shown session.
-    pub(crate) owner: String,
     /// The lesson to offer at the end, once the library has loaded.
     pub(crate) following: Option<LessonCard>,
     /// The chapter that this lesson has completed, and whether the review has drills on it.
@@ -77,8 +79,8 @@ impl Props {
 #[component]
 pub(crate) fn LessonPane(props: &Props) -> Html {
     let Props { page, learning, .. } = props;
-    let run = learning.run_to_read().unwrap_or_else(|| learning.run_to_render());
-    let lesson = learning.lesson.as_ref().filter(|_| !learning.is_loading());
+    let run = learning.run_to_read(&props.learner).unwrap_or_else(|| learning.run_to_render());
+    let lesson = learning.lesson.as_ref();
     // The last page needs the paths, to choose the next lesson, and the recap needs the drills.
     let needs_library = lesson.is_some_and(|lesson| {
         run.step_index + 1 >= lesson.steps.len() || recalled_lesson(props, &run).is_some()
@@ -87,7 +89,7 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
         let page = page.clone();
         move |needs_library| {
             if *needs_library {
-                page.send(PageRequest::LoadLibrary);
+                page.send(PageRequest::Load(library::CONTENTS));
             }
         }
     });
@@ -95,7 +97,7 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
     let phase = StepPhase::of(&run, props.onward) as usize + 4 * usize::from(run.is_unfolded);
     let trigger = [run.hints, run.attempts.len() + watched, props.pane as usize + 3 * phase];
     let scroller = use_reveal(newest_part_selector(props, &run), trigger);
-    let is_hidden = !learning.open || props.is_covered;
+    let is_hidden = props.is_covered;
     let body = match lesson {
         _ if is_hidden => html! { <div key="closed" /> },
         Some(lesson) => match learning.category() {
@@ -280,7 +282,7 @@ pub(crate) fn render_back_button(page: &ActivityHandle, lang: &str, name: &str) 
             title={say("Leave, and show the list")}
             hidden={Embed::is_activity()}
             data-testid="lesson-leave"
-            onclick={page.callback(PageRequest::LeaveLesson)}
+            onclick={page.callback(LessonEvent::Leave)}
         >
             <span class="lesson-name" lang={lang.to_string()}>{ name }</span>
         </button>
@@ -293,7 +295,7 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     let reached = props.learning.run_to_render().step_index;
     let mark = |(at, step): (usize, &LessonStep)| {
         let name = fill("Step {0}: {1}", &[&(at + 1), &step.title]);
-        let (class, label) = match props.learning.step_outcome(&step.id) {
+        let (class, label) = match props.learning.step_outcome(&step.id, &props.learner) {
             Some(StepOutcome::Unaided) => ("alone", fill("{0}, done", &[&name])),
             Some(StepOutcome::Helped) => ("helped", fill("{0}, done with help", &[&name])),
             Some(StepOutcome::Skipped) => ("helped", fill("{0}, skipped", &[&name])),

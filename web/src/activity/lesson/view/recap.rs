@@ -14,20 +14,21 @@ pub(super) fn recalled_lesson<'p>(props: &'p Props, run: &Run) -> Option<&'p str
     let learning = &props.learning;
     let is_untouched = run.phase != Phase::Passed && run.attempts.is_empty();
     let is_wanted = is_untouched && !props.is_presenting && learning.assigned_item().is_none();
-    learning.learner.progress.lesson_before(today()).filter(|_| is_wanted)
+    props.learner.progress.lesson_before(today()).filter(|_| is_wanted)
 }
 
 pub(super) fn render_recap(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     let text = recalled_lesson(props, run).and_then(|id| {
         let mut earlier = lesson.steps.iter().take(run.step_index);
-        match earlier.rfind(|step| props.learning.step_outcome(&step.id).is_some()) {
+        match earlier.rfind(|step| props.learning.step_outcome(&step.id, &props.learner).is_some())
+        {
             Some(step) => {
                 let lang = AttrValue::from(lesson.language.clone());
                 let first = step.after.get(..1).unwrap_or_default();
                 Some((step.title.clone(), render_blocks(&props.page, &lang, first), lang))
             }
             None => {
-                let card = props.learning.cards().iter().find(|card| card.id == id)?;
+                let card = props.library.cards().iter().find(|card| card.id == id)?;
                 let text = localised_card_text(card, &current_code())?.clone();
                 let summary = html! { <p>{ render_code_spans(&text.summary) }</p> };
                 Some((text.title, summary, text.language.into()))

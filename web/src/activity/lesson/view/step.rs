@@ -59,7 +59,7 @@ pub(super) fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run
         *phase == StepPhase::Verdict || (*phase == StepPhase::Watch && props.walkthrough.is_some());
     let has_notes = props.learning.allows_help()
         && !(props.is_presenting || props.is_compact())
-        && (run.is_unfolded || (props.learning.is_demonstration() && *phase == StepPhase::Read));
+        && (run.is_unfolded || (props.learning.is_demonstration && *phase == StepPhase::Read));
     let is_slide = props.slide.is_some();
     // A slide has the question, or else the title.
     let has_title = !is_slide || !view.shows_prediction();

@@ -5,7 +5,7 @@ use super::format_step_position;
 use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::sequence::Onward;
 use crate::activity::lesson::update::LessonEvent;
-use crate::activity::lesson::{LearningState, Phase};
+use crate::activity::lesson::{LessonState, Phase};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::browser::dom::keep_focus;
@@ -17,17 +17,15 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub(crate) page: ActivityHandle,
-    pub(crate) learning: Rc<LearningState>,
+    pub(crate) learning: Rc<LessonState>,
     pub(crate) onward: Onward,
-    /// A drill has taken the lesson's place.
-    pub(crate) hidden: bool,
 }
 
 #[component]
 pub(crate) fn StepBar(props: &Props) -> Html {
     let Props { page, learning, onward, .. } = props;
     let run = learning.run_to_render();
-    let lesson = learning.lesson.as_ref().filter(|_| learning.open && !props.hidden);
+    let lesson = learning.lesson.as_ref();
     let Some((lesson, step)) =
         lesson.and_then(|lesson| Some((lesson, lesson.steps.get(run.step_index)?)))
     else {

@@ -2,7 +2,8 @@
 
 use super::grid::Place;
 use super::link_to;
-use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::handle::ActivityHandle;
+use crate::activity::link::Link;
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::{current_language, fill, say};
 use crate::widgets::extras::{Extra, render_extra};
@@ -165,7 +166,7 @@ fn render_show_button(
         <button
             hidden={plan.moves.is_empty()}
             data-testid={testid}
-            onclick={page.callback(PageRequest::OpenPuzzle(id))}
+            onclick={page.callback(Link::Puzzle(id))}
         >
             { text }
         </button>
@@ -228,7 +229,7 @@ fn render_questions(props: &Props, answers: &Answers, chosen: &UseStateHandle<us
                 <button data-testid="question-assign" onclick={assign}>{ say("Assign") }</button>
                 <button
                     data-testid="question-try"
-                    onclick={page.callback(PageRequest::OpenPuzzle(id))}
+                    onclick={page.callback(Link::Puzzle(id))}
                 >
                     { say("Try it") }
                 </button>

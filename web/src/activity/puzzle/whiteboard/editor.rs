@@ -4,6 +4,7 @@ use super::answers::{Side, SidePane, count_answers};
 use super::grid::{Grid, Place};
 use super::{link_to, render_head};
 use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::link::Link;
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::storage::Stores;
 use crate::widgets::extras::{Extra, use_extras};
@@ -297,7 +298,7 @@ pub(super) fn Whiteboard(Props { page }: &Props) -> Html {
                             disabled={!is_possible || error.is_some()}
                             title={say("Real members start with exactly these logs")}
                             data-testid="whiteboard-play"
-                            onclick={page.callback(PageRequest::OpenPuzzle(id))}
+                            onclick={page.callback(Link::Puzzle(id))}
                         >
                             { say("Play from here") }
                         </button>

@@ -92,6 +92,5 @@ fn render_head(page: &ActivityHandle, title: AttrValue, tools: Html) -> Html {
 
 /// The link to one of the whiteboard's pages, without the teacher's own settings.
 fn link_to(query: &str) -> String {
-    let address = web_sys::window().and_then(|it| it.location().href().ok()).unwrap_or_default();
-    format!("{}?{query}", address.split(['?', '#']).next().unwrap_or_default())
+    format!("{}?{query}", crate::browser::site::page_address())
 }

@@ -17,7 +17,7 @@ pub(crate) fn render_back_button(page: &ActivityHandle, logs: &Logs) -> Html {
     html! {
         <button
             data-testid="whiteboard-back"
-            onclick={page.callback(PageRequest::OpenWhiteboard(logs))}
+            onclick={page.callback(PuzzleEvent::Draw(logs))}
         >
             { say("Back to the whiteboard") }
         </button>

@@ -2,7 +2,8 @@
 
 use super::grid::Grid;
 use super::{DRILL, link_to};
-use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::handle::ActivityHandle;
+use crate::activity::learner::LearnerEvent;
 use crate::activity::learner::progress::StepOutcome;
 use crate::activity::puzzle::update::PuzzleEvent;
 use crate::browser::language::{current_language, fill, say};
@@ -141,7 +142,7 @@ fn Sheet(props: &SheetProps) -> Html {
                 <button
                     hidden={!is_shown}
                     data-testid="question-whiteboard"
-                    onclick={page.callback(PageRequest::OpenWhiteboard(logs))}
+                    onclick={page.callback(PuzzleEvent::Draw(logs))}
                 >
                     { say("Open on the whiteboard") }
                 </button>
@@ -220,7 +221,7 @@ pub(super) fn Drill(DrillProps { page }: &DrillProps) -> Html {
     let is_done = round.streak >= RIGHT_PER_LEVEL * LEVELS;
     use_effect_with((page.clone(), is_done), |(page, is_done)| {
         if *is_done {
-            page.send(PuzzleEvent::Solved(DRILL, StepOutcome::Unaided));
+            page.send(LearnerEvent::Solved(DRILL, StepOutcome::Unaided));
         }
     });
     let setter = state.setter();

@@ -3,14 +3,16 @@
 
 mod sheet;
 
-use super::{ExamState, TaskRef, unsettled_task};
-use crate::activity::handle::{ActivityHandle, ExamRequest, PageRequest};
+use super::update::ExamEvent;
+use super::{TaskRef, unsettled_task};
+use crate::activity::handle::ActivityHandle;
 use crate::activity::learner::exam_store;
 use crate::activity::lesson::Run;
 use crate::activity::lesson::view::prose::render_blocks;
 use crate::activity::lesson::view::{
     Props, render_back_button, render_reset_button, render_status,
 };
+use crate::activity::link::Link;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
@@ -30,13 +32,14 @@ const WARNING_S: u32 = 300;
 
 pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     let page = &props.page;
-    let ExamState { attempt, is_grading, .. } = &props.learning.exam;
+    let attempt = &props.learner.exam.attempt;
+    let is_grading = &props.learning.is_grading();
     // The props can lag one frame behind a switch to another exam.
     let is_same = |(attempt, task): &(&ByIdentity<Attempt>, TaskRef)| {
         attempt.exam == task.exam.id && attempt.tasks.len() >= task.exam.tasks.len()
     };
     let Some((attempt, TaskRef { exam, position, .. })) =
-        attempt.as_ref().zip(props.learning.exam_task(&props.owner)).filter(is_same)
+        attempt.as_ref().zip(props.learning.exam.task.as_deref().cloned()).filter(is_same)
     else {
         return Html::default();
     };
@@ -50,7 +53,7 @@ pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                 say("Start the exam"),
                 "primary wide",
                 "exam-start",
-                ExamRequest::Start,
+                ExamEvent::Start,
             );
             ("ready", render_rules(props, exam, attempt, &text), start)
         }
@@ -104,7 +107,9 @@ pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
             if attempt.ended_ms.is_some() {
                 <ResultSheet
                     page={page.clone()}
-                    learning={props.learning.clone()}
+                    learner={props.learner.clone()}
+                    library={props.library.clone()}
+                    allows_help={props.learning.allows_help()}
                     open={props.shows_exam_result}
                 />
             }
@@ -116,8 +121,8 @@ fn render_rules(props: &Props, exam: &Exam, attempt: &Attempt, text: &frame::Car
     let minutes = attempt.limit_s / 60;
     let is_other_running = |it: &Attempt| it.exam == exam.id && !it.is_over(now_ms());
     let running = exam_store::latest(&Stores::of_browser(), &is_other_running);
-    let running = running.filter(|_| !props.learning.has_assigned_attempt()).map(|other| {
-        let resume = PageRequest::OpenExam(other.exam.clone(), Some(other.seed));
+    let running = running.filter(|_| !props.learner.has_assigned_attempt()).map(|other| {
+        let resume = Link::exam(other.exam.clone(), other.seed);
 html! {
             <p class="callout" role="status">
                 <span>
@@ -175,7 +180,7 @@ fn render_task(
     let lang = &AttrValue::from(lesson.language.clone());
     let weight = exam.tasks[position].weight;
     let page = &props.page;
-    let before_reset = props.learning.exam.before_reset.clone();
+    let before_reset = props.learner.exam.before_reset.clone();
     let can_undo = attempt.is_running()
         && attempt.tasks[position].session.is_none()
         && before_reset.is_some_and(|it| it.0.0 == lesson.id);
@@ -196,7 +201,7 @@ fn render_task(
             </p>
             <p class="callout" hidden={!can_undo}>
                 <span>{ say("You have reset this task.") }</span>
-                { page.render_button(say("Undo"), "link-like", "exam-undo-reset", ExamRequest::UndoReset) }
+                { page.render_button(say("Undo"), "link-like", "exam-undo-reset", ExamEvent::UndoReset) }
             </p>
             <div class="task" data-testid="lesson-text">
                 { for lesson.steps.first().map(|step| render_blocks(page, lang, &step.text)) }
@@ -228,7 +233,7 @@ fn render_task_menu(
                     disabled={is_grading}
                     data-flagged={task.is_flagged.to_string()}
                     data-testid={format!("exam-task-{number}")}
-                    onclick={page.callback(ExamRequest::SwitchTask(at))}
+                    onclick={page.callback(ExamEvent::SwitchTask(at))}
                 >
                     { number }
                 </button>
@@ -245,14 +250,14 @@ fn render_actions(page: &ActivityHandle, exam: &Exam, attempt: &Attempt, positio
     let next = position + 1;
     let is_last = next >= tasks.len();
     let unfinished = tasks.iter().filter(|it| it.is_flagged || it.session.is_none()).count();
-    let hand_in = page.callback(ExamRequest::HandIn(unfinished));
+    let hand_in = page.callback(ExamEvent::HandIn(unfinished));
     html! {
         <>
             <button
                 key="flag"
                 aria-pressed={is_flagged.to_string()}
                 data-testid="exam-flag"
-                onclick={page.callback(ExamRequest::Flag)}
+                onclick={page.callback(ExamEvent::Flag)}
             >
                 { say("Flag for later") }
             </button>
@@ -270,7 +275,7 @@ fn render_actions(page: &ActivityHandle, exam: &Exam, attempt: &Attempt, positio
                 class="primary wide next-task"
                 hidden={is_last}
                 data-testid="exam-next"
-                onclick={page.callback(ExamRequest::SwitchTask(next))}
+                onclick={page.callback(ExamEvent::SwitchTask(next))}
             >
                 { say("Next task") }
             </button>
@@ -300,7 +305,7 @@ pub(crate) fn Clock(props: &ClockProps) -> Html {
     let remaining_s = props.attempt.remaining_s(now_ms());
     if props.hands_in && props.attempt.is_over(now_ms()) && (is_running || props.is_unsettled) {
         let page = props.page.clone();
-        yew::platform::spawn_local(async move { page.send(ExamRequest::TimeUp) });
+        yew::platform::spawn_local(async move { page.send(ExamEvent::TimeUp) });
     }
     let class =
         classes!("place", "clock", (is_running && remaining_s < WARNING_S).then_some("bad"));

@@ -1,9 +1,14 @@
 //! An exam's result sheet: the score, and for each task its checks, the reason for each missed one,
 //! and a model solution.
 
-use crate::activity::handle::{ActivityHandle, ExamRequest, PageRequest};
-use crate::activity::lesson::LearningState;
-use crate::activity::lesson::scenario::fetch_variant;
+use crate::activity::handle::ActivityHandle;
+use crate::activity::learner::{Learner, LearnerEvent};
+use crate::activity::lesson::exam::update::ExamEvent;
+use crate::activity::lesson::open::File;
+use crate::activity::lesson::update::LessonEvent;
+use crate::activity::workbench::library::Library;
+use crate::browser::fetch::fetch_file;
+
 use crate::activity::lesson::view::print_page;
 use crate::activity::lesson::view::prose::{render_blocks, render_inlines};
 use crate::activity::workbench::page::{Dialog, PageEvent};
@@ -20,16 +25,18 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
     pub(super) page: ActivityHandle,
-    pub(super) learning: Rc<LearningState>,
+    pub(super) learner: Rc<Learner>,
+    pub(super) library: Rc<Library>,
+    pub(super) allows_help: bool,
     pub(super) open: bool,
 }
 
 #[component]
 pub(super) fn ResultSheet(props: &Props) -> Html {
     let page = &props.page;
-    let practice = &props.learning.practice;
-    let Some(attempt) = &props.learning.exam.attempt else { return Html::default() };
-    let Some(exam) = practice.catalogue().and_then(|it| it.exam(&attempt.exam)) else {
+
+    let Some(attempt) = &props.learner.exam.attempt else { return Html::default() };
+    let Some(exam) = props.library.catalogue().and_then(|it| it.exam(&attempt.exam)) else {
         return Html::default();
     };
     let exam = &exam.drawn(attempt.seed);
@@ -47,13 +54,13 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
                 {variant}
                 task={task.clone()}
                 result={result.clone()}
-                allows_help={props.learning.allows_help()}
+                allows_help={props.allows_help}
             />
         }
     };
     let title =
         exam.text(&language::current_code()).map(|text| text.title.clone()).unwrap_or_default();
-    let another = page.callback(PageRequest::OpenExam(exam.id.clone(), None));
+    let another = page.callback(LessonEvent::Repeat);
     let used = format_minutes(attempt.elapsed_s(now_ms()).into());
     html! {
         <Modal on_close={page.callback(PageEvent::Open(Dialog::None))} open={props.open} {title}>
@@ -85,12 +92,12 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
                     { say("Repeat with new details") }
                 </button>
                 {
-                    for (!props.learning.has_assigned_attempt()).then(|| {
+                    for (!props.learner.has_assigned_attempt()).then(|| {
                         page.render_button(
                             say("Retake the same exam"),
                             "",
                             "exam-retake",
-                            ExamRequest::Retake,
+                            ExamEvent::Retake,
                     )
                     })
                 }
@@ -119,7 +126,11 @@ fn TaskResult(props: &TaskProps) -> Html {
     use_effect_with((task.scenario.clone(), *variant, language::current_code()), {
         let lesson = lesson.setter();
         move |(scenario, variant, _)| {
-            fetch_variant(scenario, *variant, move |it| lesson.set(Some(it.map(|it| it.0))))
+            let file =
+                File::of_variant(String::new(), scenario, *variant, &language::current_code());
+            fetch_file(&file.name.clone(), move |bytes| {
+                lesson.set(Some(file.decode(bytes).map(|it| it.0)))
+            })
         }
     });
     let text = task.scenario.text(&language::current_code()).cloned().unwrap_or_default();
@@ -174,7 +185,7 @@ fn render_explanation(props: &TaskProps, lesson: &Lesson) -> Html {
                     <pre translate="no">{ step.solution.join("\n") }</pre>
                 </div>
                 { for props.task.drill.iter().filter(|_| !result.is_solved()).map(|id| {
-                    let request = PageRequest::OpenDrill(id.clone());
+                    let request = LearnerEvent::BeginDrill(id.clone());
                     page.render_button(say("Practise this"), "", "exam-practise", request)
                 }) }
             }

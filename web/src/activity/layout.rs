@@ -1,0 +1,252 @@
+//! What the page shows, as it follows from the state: the layout, the view and the detail tabs.
+//! The app places them in the window.
+
+use super::Activity;
+use super::screen::Page;
+use super::state::State;
+use crate::activity::screen::{Screen, Stage};
+use crate::activity::workbench::layout::{Layout, Pane};
+use crate::browser::site::Embed;
+use crate::session::section::Place;
+use crate::views::{Height, Share, Tab, View};
+use frame::session::SessionInput;
+
+impl State {
+    /// Whether the guide is the editor of demonstrations, which belongs to the playground.
+    pub(crate) fn shows_demonstration_editor(&self) -> bool {
+        self.page.demonstration_editor.is_some() && !self.has_steps() && !self.page.is_presenting
+    }
+
+    /// Whether a lesson or a drill says what to do.
+    pub(crate) fn has_steps(&self) -> bool {
+        matches!(self.activity, Activity::Lesson(_) | Activity::Drill(_))
+    }
+
+    /// What fills the window below the header, unless a section covers it.
+    pub(crate) fn main_page(&self) -> Page {
+        // A user who has typed `lab manual on` stays in the terminal.
+        let was_typed = || {
+            let mut inputs = self.session.branches.log().inputs.iter();
+            inputs.any(
+                |it| matches!(&it.what, SessionInput::Exec { line, .. } if line.contains("manual")),
+            )
+        };
+        let has_board = self.session.is_manual() || self.puzzle().is_some();
+        match self.activity {
+            _ if self.page.library.is_open() => Page::Panes,
+            Activity::Story(_) => Page::Own,
+            _ if has_board && self.session.board.is_chosen.unwrap_or_else(|| !was_typed()) => {
+                Page::Board
+            }
+            _ => Page::Panes,
+        }
+    }
+
+    /// The place of the shown section or activity.
+    pub(crate) fn place(&self) -> Place {
+        match (self.page.library.section, &self.activity) {
+            (Some(section), _) => section.place(),
+            (_, Activity::Lesson(lesson)) => lesson.section().place(),
+            (_, Activity::Puzzle(puzzle)) if puzzle.is_teachers() => Place::Teach,
+            (_, Activity::Puzzle(_) | Activity::Drill(_)) => Place::Practice,
+            (_, Activity::Playground | Activity::Story(_)) => Place::Playground,
+        }
+    }
+
+    /// The description of the screen, from the activity that is shown.
+    pub(crate) fn screen(&self) -> Screen {
+        match &self.activity {
+            Activity::Drill(drill) => drill.screen(self),
+            Activity::Lesson(lesson) => lesson.screen(self),
+            _ if self.shows_demonstration_editor() => Screen {
+                has_guide_pane: true,
+                has_guide: true,
+                layout: Layout::Terminal,
+                height: Height::Tall,
+                ..Screen::default()
+            },
+            _ if self.session.params.options.kubernetes => {
+                Screen { height: Height::Chart, ..Screen::default() }
+            }
+            _ => Screen::default(),
+        }
+    }
+
+    /// The user's choice, or else the layout that suits the activity and the session. It does not depend
+    /// on the view, so that the terminal keeps its place.
+    pub(crate) fn layout(&self, screen: &Screen) -> Layout {
+        match self.chosen_layout {
+            // A comparison arranges the panes itself, and starts from this layout's rules.
+            _ if self.session.timeline.comparison.is_some() => Layout::Diagram,
+            Some(layout) => layout,
+            None if self.session.has_machines() => Layout::Terminal,
+            None => screen.layout,
+        }
+    }
+
+    /// The same as the screen's, without the rest of it.
+    pub(crate) fn stage(&self) -> Stage {
+        match &self.activity {
+            Activity::Drill(drill) => drill.stage(self),
+            Activity::Lesson(lesson) => lesson.stage(self),
+            _ => Stage::Whole,
+        }
+    }
+
+    /// Reset step and Show me make branches too. A learner sees them only after using the timeline.
+    pub(crate) fn shows_branches(&self) -> bool {
+        self.lesson().is_none()
+            || self.session.timeline.has_travelled
+            || self.session.timeline.comparison.is_some()
+    }
+
+    /// The number of branches that the timeline shows.
+    pub(crate) fn lane_count(&self) -> usize {
+        match self.session.timeline.comparison {
+            Some(_) => 2,
+            None if !self.shows_branches() => 1,
+            None => self.session.branches.all.len().min(draw::timeline::LANES_MAX),
+        }
+    }
+
+    /// Whether the stage is only a headline and a view, beside the pane that a small screen is about.
+    pub(crate) fn has_compact_stage(&self) -> bool {
+        (self.has_small_screen() && self.page.pane != Pane::Cluster) || Embed::is_single_pane()
+    }
+
+    /// The share of the stage that the detail tab has, if one is shown.
+    pub(crate) fn detail_share(&self) -> Option<Share> {
+        let tab = self.page.tab.filter(|_| !self.has_compact_stage())?;
+        let is_cramped = self.page.is_presenting
+            || self.has_small_screen()
+            || tab == Tab::Members
+            || self.session.has_machines();
+        Some(match tab.share() {
+            _ if self.stage() == Stage::View => Share::All,
+            _ if tab == Tab::Keys && self.drill().is_some() => Share::All,
+            _ if tab == Tab::Members && !self.shows_membership() => Share::Half,
+            Share::Most if is_cramped => Share::All,
+            share => share,
+        })
+    }
+
+    /// Whether the headline of the view or the detail tab takes the place of the cluster's.
+    pub(crate) fn has_own_headline(&self) -> bool {
+        match self.page.tab {
+            Some(Tab::Members | Tab::Inside) => self.detail_share() == Some(Share::All),
+            Some(_) => false,
+            None => {
+                self.view() == View::Registry
+                    && self.session.reports.alarms.is_empty()
+                    && !self.has_compact_stage()
+            }
+        }
+    }
+
+    /// Whether the Raft diagram is in sight.
+    pub(crate) fn shows_diagram(&self) -> bool {
+        self.view() == View::Members
+            && !self.shows_registry_offer()
+            && self.stage() != Stage::Nothing
+            && self.maximised != Some(Pane::Console)
+            && self.session.timeline.comparison.is_none()
+            && self.detail_share() != Some(Share::All)
+    }
+
+    /// The detail tabs that are not in the menu, unless the screen is calm.
+    pub(crate) fn main_tabs(&self) -> &'static [Tab] {
+        match () {
+            () if self.session.params.is_attached => &[Tab::Requests, Tab::History, Tab::Keys],
+            () if self.session.params.options.kubernetes => &[Tab::Members],
+            () if self.has_small_screen() => &[Tab::Log, Tab::Keys, Tab::Members],
+            () => &[Tab::Log, Tab::Keys, Tab::Inside, Tab::Members],
+        }
+    }
+
+    /// Whether the playground has a `/registry` tab although it has no Kubernetes.
+    pub(crate) fn offers_registry(&self) -> bool {
+        self.available_views().is_empty()
+            && !self.has_steps()
+            // The embedding page has chosen the cluster, and its script relies on it.
+            && Embed::get().is_none()
+    }
+
+    pub(crate) fn shows_registry_offer(&self) -> bool {
+        self.has_chosen_registry && self.offers_registry() && self.page.tab.is_none()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::activity::lesson::LessonState;
+    use crate::activity::workbench::Event;
+    use crate::activity::workbench::page::PageEvent;
+    use HighlightTarget::{Console, Leader, Log, Messages};
+    use frame::{HighlightTarget, Lesson, LessonStep, MachineOptions};
+    use std::rc::Rc;
+
+    fn state_in_lesson(spots: &[HighlightTarget]) -> State {
+        let step = LessonStep { highlights: spots.to_vec(), ..LessonStep::default() };
+        let lesson = Rc::new(Lesson { steps: vec![step], ..Lesson::default() });
+        let mut state = State::new(crate::session::params::parse(""));
+        state.activity = Activity::Lesson(Rc::new(LessonState {
+            lesson: Some(lesson),
+            ..LessonState::default()
+        }));
+        state
+    }
+
+    fn layout(state: &State) -> Layout {
+        state.layout(&state.screen())
+    }
+
+    #[test]
+    fn a_lesson_has_the_stage_above_the_terminal_and_raft_gets_more_of_the_height() {
+        assert_eq!(layout(&State::new(crate::session::params::parse(""))), Layout::Diagram);
+        for (spots, height) in [
+            ([Console, Leader], Height::Tall),
+            ([Messages, Log], Height::Strip),
+            ([Console, Log], Height::Strip),
+        ] {
+            let state = state_in_lesson(&spots);
+            assert_eq!((layout(&state), state.screen().height), (Layout::Terminal, height));
+        }
+        let mut params = crate::session::params::parse("");
+        params.options.machines.push(MachineOptions::default());
+        assert_eq!(layout(&State::new(params)), Layout::Terminal);
+    }
+
+    #[test]
+    fn no_view_moves_the_terminal() {
+        let mut kubernetes = crate::session::params::parse("");
+        kubernetes.options.kubernetes = true;
+        kubernetes.options.machines.push(MachineOptions::default());
+        let plain = crate::session::params::parse("");
+        for mut state in [State::new(plain), State::new(kubernetes), state_in_lesson(&[Console])] {
+            let place = |state: &State| (layout(state), state.screen().height);
+            let before = place(&state);
+            let views = View::ALL.map(|it| Event::from(PageEvent::View(it)));
+            for event in views.into_iter().chain(Tab::simulated().map(|it| Event::Tab(Some(it)))) {
+                state.reduce(event.clone());
+                assert_eq!(place(&state), before, "{event:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_chosen_layout_lasts_until_the_next_session() {
+        let mut state = State::new(crate::session::params::parse(""));
+        state.reduce(Event::Layout(Layout::Terminal));
+        assert_eq!(layout(&state), Layout::Terminal);
+        let next = State::new(crate::session::params::parse("?members=5")).with_page_state(&state);
+        assert_eq!(layout(&next), Layout::Diagram);
+    }
+
+    #[test]
+    fn without_kubernetes_the_only_view_is_the_raft_diagram() {
+        let mut state = State::new(crate::session::params::parse(""));
+        state.reduce(PageEvent::View(View::Writes));
+        assert_eq!(state.view(), View::Members);
+    }
+}

@@ -1,0 +1,79 @@
+//! The welcome strip: what etcd-lab is, and how to start.
+
+use crate::activity::learner::LearnerEvent;
+use crate::activity::link::Link;
+use crate::app::controller::Controller;
+use crate::app::controller::address::{open_link, open_section};
+use crate::app::controller::effects::send;
+use crate::app::controller::handle::{ControllerHandle, click_callback, render_button};
+use crate::browser::language::say;
+use crate::session::section::Section;
+use crate::widgets::icons::{Icon, render_icon_button};
+use crate::widgets::render_if;
+use std::rc::Rc;
+use yew::prelude::*;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct Props {
+    pub(crate) controller: ControllerHandle,
+    /// Later on, the strip only leads to the next lesson.
+    pub(crate) is_front_page: bool,
+    /// It fills a phone's screen.
+    pub(crate) is_cover: bool,
+    pub(crate) has_progress: bool,
+    /// Words about the next lesson, from the second module.
+    pub(crate) next_lesson: Html,
+    /// The button for today's review, from the second module.
+    pub(crate) review: Html,
+}
+
+#[component]
+pub(crate) fn Welcome(props: &Props) -> Html {
+    let controller = &props.controller;
+    let button = |is_shown, text, class, testid, action: fn(&Rc<Controller>)| {
+        render_if(is_shown, || render_button(controller, text, class, testid, action))
+    };
+    let is_first = props.is_front_page;
+    html! {
+        <section
+            class={classes!("welcome", props.is_cover.then_some("cover"))}
+            aria-label={say("Welcome")}
+            data-testid="welcome"
+        >
+            <div class="welcome-text">
+                <h2>{ say("An etcd cluster in your browser") }</h2>
+                <p>{ say("etcd is the database behind Kubernetes. Break it and fix it.") }</p>
+            </div>
+            <div class="welcome-start">
+                { props.review.clone() }
+                { button(is_first, say("See how it works, in 5 minutes"), "primary", "welcome-story", |it| {
+                    open_link(it, Link::Story(Default::default()))
+                }) }
+                if props.has_progress {
+                    <button
+                        data-testid="invite"
+                        onclick={click_callback(controller, |it| send(it, LearnerEvent::Continue))}
+                    >
+                        { props.next_lesson.clone() }
+                    </button>
+                } else {
+                    { button(is_first, say("Lessons"), "", "welcome-lessons", |it| open_section(it, Section::Lessons)) }
+                }
+                { button(props.is_cover, say("Playground"), "", "welcome-playground", dismiss) }
+            </div>
+            { render_if(!props.is_cover, || render_icon_button(
+                Icon::Close,
+                say("Close the welcome message"),
+                "invite-close",
+                click_callback(controller, dismiss),
+            )) }
+        </section>
+    }
+}
+
+fn dismiss(controller: &Rc<Controller>) {
+    // The rules may still be loading.
+    controller
+        .change_state(|it| Rc::make_mut(&mut it.page.learner).progress.is_welcome_dismissed = true);
+    send(controller, LearnerEvent::DismissWelcome);
+}

@@ -1,0 +1,504 @@
+//! The learner's view of an assignment: a bar with the clock, and a dialog with the list and the
+//! result to hand in.
+
+use super::{Course, listed_outcomes, render_disclaimer, render_legend, render_outcome_mark};
+use crate::activity::handle::ActivityHandle;
+use crate::activity::handle::render_button;
+use crate::activity::learner::Learner;
+use crate::activity::learner::StorageRetention;
+use crate::activity::learner::assignment::{ActiveAssignment, AssignmentEvent};
+use crate::activity::link::Link;
+use crate::activity::workbench::library::Library;
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::browser::files::{download, write_clipboard};
+use crate::browser::language::{fill, say};
+use crate::browser::now_ms;
+use crate::browser::storage::Stores;
+use crate::place::classroom::{
+    active_assignment, display_title, hand_in_assignment, open_assigned_item,
+    ungraded_assigned_exam,
+};
+use crate::widgets::ByIdentity;
+use crate::widgets::modal::Modal;
+use classroom::{Item, ItemResult, NAME_CHARS_MAX, Submission};
+use draw::wording::format_minutes;
+use gloo::timers::callback::Interval;
+use std::rc::Rc;
+use web_sys::{HtmlInputElement, HtmlTextAreaElement};
+use yew::prelude::*;
+
+/// The clock turns red when less time than this remains.
+const WARNING_S: u32 = 60;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct Props {
+    pub(super) page: ActivityHandle,
+    pub(super) learner: Rc<Learner>,
+    pub(super) library: Rc<Library>,
+    /// The open lesson is not part of the assignment.
+    pub(super) is_unassigned: bool,
+    pub(super) is_grading: bool,
+    pub(super) open: bool,
+    pub(super) has_bar: bool,
+}
+
+#[component]
+pub(super) fn LearnerView(props: &Props) -> Html {
+    let Props { page, learner, library, open, .. } = props;
+    // An exam grades its remaining tasks once it is shown.
+    use_effect_with(open.then(|| ungraded_assigned_exam(page)).flatten(), {
+        let page = page.clone();
+        move |exam| {
+            if let Some((id, seed)) = exam.clone().filter(|_| !page.state().is_exam()) {
+                page.send(Link::exam(id, seed));
+            }
+        }
+    });
+    let Some(active) = &learner.classroom.active else {
+        return html! { <span hidden=true /> };
+    };
+    let course = Course::new(library);
+    let submission = active.submission(library);
+    let limit_s = course.limit_minutes(&active.assignment).map(|it| u32::from(it) * 60);
+    let clock = |in_bar| {
+        html! { <Clock page={page.clone()} active={active.clone()} {limit_s} {in_bar} /> }
+    };
+    let is_over = active.work.ended_ms.is_some();
+    let is_exam = active.assignment.exam().is_some();
+    let steps = || submission.iter().flat_map(|it| &it.items).flat_map(|it| &it.steps);
+    let solved = steps().filter(|(_, outcome)| outcome.is_solved()).count();
+    let (class, status) = match active.work.remaining_s(now_ms()) {
+        Some(0) => ("chip bad", fill("Time is up", &[])),
+        _ if is_over => ("chip good", fill("Finished", &[])),
+        _ if props.is_unassigned => ("chip warn", fill("This task does not count", &[])),
+        _ if is_exam => ("chip", fill("Exam", &[])),
+        _ => ("chip", fill("{0} of {1} steps", &[&solved, &steps().count()])),
+    };
+    let body = match (&submission, &library.index, &library.catalogue) {
+        _ if !open => html! { <div key="closed" /> },
+        (Some(submission), ..) => render_sheet(props, active, &course, submission),
+        (_, Some(Err(error)), _) | (.., Some(Err(error))) => {
+            html! {
+                <p key="failed" class="callout bad" role="alert">
+                    { fill("The assignment could not be loaded: {0}. Reload the page to retry.", &[error]) }
+                </p>
+            }
+        }
+        _ => html! { <p key="loading" class="hint">{ say("Loading\u{2026}") }</p> },
+    };
+    html! {
+        <div class="teaching">
+            <section
+                class="assignment-bar"
+                aria-label={say("Assignment")}
+                data-testid="assignment-bar"
+                hidden={!props.has_bar}
+            >
+                <b translate="no">{ display_title(&active.assignment) }</b>
+                <span {class} role="status" data-testid="assignment-status">
+                    { status.clone() }
+                </span>
+                { clock(true) }
+                <button
+                    data-testid="assignment-button"
+                    onclick={page.callback(PageEvent::Open(Dialog::Assignment))}
+                >
+                    { say(if is_over { "Your result" } else { "Overview" }) }
+                </button>
+            </section>
+            <Modal
+                class="assignment-dialog"
+                on_close={page.close_dialog_callback()}
+                open={*open}
+                title={display_title(&active.assignment)}
+            >
+                <div class="assignment-head">
+                    <p class="hint" data-testid="assignment-rules">
+                        { course.format_rules(&active.assignment) }
+                    </p>
+                    <span {class}>{ status }</span>
+                    { clock(false) }
+                </div>
+                <div data-testid="assignment">{ body }</div>
+            </Modal>
+        </div>
+    }
+}
+
+fn render_sheet(
+    props: &Props,
+    active: &ActiveAssignment,
+    course: &Course,
+    submission: &Submission,
+) -> Html {
+    let page = &props.page;
+    let work = &active.work;
+    let is_exam = active.assignment.exam().is_some();
+    let items = active.assignment.items.iter().zip(&submission.items).enumerate();
+    let is_open = |result: &ItemResult| is_exam || result.steps.iter().any(|it| it.1.is_pending());
+    let next = submission.items.iter().position(is_open).filter(|_| work.ended_ms.is_none());
+    let note = say(match (work.started_ms, work.ended_ms) {
+        (None, _) if is_exam => {
+            "The clock starts when you start the exam. It keeps running if you close the page."
+        }
+        (None, _) => {
+            "The clock starts with your first task, and keeps running if you close the page. \
+             Earlier work does not count."
+        }
+        (_, None) => "Hand in when you are done. You get a file or a code to send to your teacher.",
+        _ => {
+            "Further work does not count. Send your teacher the file or the code: this page sends nothing."
+        }
+    });
+    html! {
+        <div key="sheet" class="assignment">
+            <ol class="assignment-items">
+                { for items.map(|(at, (item, result))| {
+                    let entry = CourseEntry { index: at, item, result };
+                    render_row(page, active, course, entry, next == Some(at))
+                }) }
+            </ol>
+            <div hidden={is_exam || work.started_ms.is_none()}>{ render_legend(&listed_outcomes(&[submission])) }</div>
+            <p class="callout">{ note }</p>
+            <p
+                class="callout warn"
+                hidden={props.learner.retention != StorageRetention::Unavailable}
+            >
+                { say("This browser does not store data for this page. Hand in before you reload or close it.") }
+            </p>
+            <p
+                class="callout warn"
+                hidden={props.learner.retention != StorageRetention::SevenDays}
+            >
+                {
+                    say("Safari deletes your work after seven days without a visit to this site. \
+                        Hand in before a longer break.")
+                }
+            </p>
+            { render_hand_in(
+                page,
+                active,
+                submission,
+                props.is_grading || ungraded_assigned_exam(page).is_some(),
+            ) }
+            <div hidden={!active.has_other_learners()}>
+                <EarlierWork page={page.clone()} />
+            </div>
+            <div class="assignment-foot">
+                { render_disclaimer() }
+                <button
+                    class="link-like"
+                    hidden={work.started_ms.is_none()}
+                    title={say("The work so far stays on this computer, under its name.")}
+                    data-testid="assignment-new-learner"
+                    onclick={page.on_click(|it| it.send(AssignmentEvent::StartAsNewLearner))}
+                >
+                    { say("Start as another learner") }
+                </button>
+                <button
+                    class="link-like"
+                    title={say("Your work is kept. Open the link again to continue.")}
+                    data-testid="assignment-leave"
+                    onclick={page.on_click(|it| it.send(AssignmentEvent::Leave))}
+                >
+                    { say("Leave assignment") }
+                </button>
+            </div>
+        </div>
+    }
+}
+
+/// An item of a course, with its position and the learner's result.
+struct CourseEntry<'a> {
+    index: usize,
+    item: &'a Item,
+    result: &'a ItemResult,
+}
+
+fn render_row(
+    page: &ActivityHandle,
+    active: &ActiveAssignment,
+    course: &Course,
+    entry: CourseEntry<'_>,
+    is_next: bool,
+) -> Html {
+    let CourseEntry { index: at, item, result } = entry;
+    let work = &active.work;
+    let found = course.find_item(item);
+    let kind = say(match item {
+        Item::Lesson(_) => "Lesson",
+        Item::Incident(_) => "Incident",
+        Item::Exam(_) => "Exam",
+        Item::Puzzle(_) => "Puzzle",
+    });
+    let mut facts = vec![kind.to_string()];
+    let (earned, possible) = result.total();
+    facts.push(match (item, &found) {
+        (_, None) => fill("not available on this site", &[]),
+        // An exam shows no points while it runs.
+        (Item::Exam(_), _) if work.ended_ms.is_some() => {
+            fill("{0} of {1} points", &[&earned, &possible])
+        }
+        (Item::Exam(_), _) => {
+            let count = result.tasks.len() as u64;
+            fill(draw::plural(count, "{0} task", "{0} tasks"), &[&count])
+        }
+        (_, Some((_, minutes))) => fill("{0} min", &[&minutes]),
+    });
+    facts.extend(result.quiz.map(|it| fill("quiz: {0} of {1}", &[&it.points, &it.maximum])));
+    let done = result.steps.iter().filter(|it| !it.1.is_pending()).count();
+    let verb = say(match item {
+        _ if work.ended_ms.is_some() => "Review",
+        Item::Exam(_) if work.started_ms.is_some() => "Continue",
+        _ if done == 0 => "Begin",
+        Item::Lesson(_) if done < result.steps.len() || result.quiz.is_none() => "Continue",
+        _ => "Review",
+    });
+    let id = format!("assignment-item-{}", at + 1);
+    html! {
+        <li key={at} data-testid={id.clone()} data-item={item.name()}>
+            <div>
+                <b id={id.clone()}>{ course.render_title(item) }</b>
+                <p class="hint">{ facts.join(" \u{b7} ") }</p>
+            </div>
+            <div class="outcomes">
+                { for result.steps.iter().map(|(_, outcome)| render_outcome_mark(*outcome)) }
+            </div>
+            <button
+                class={is_next.then_some("primary")}
+                disabled={found.is_none()}
+                aria-describedby={id}
+                data-testid={format!("assignment-open-{}", at + 1)}
+                onclick={page.on_click(move |page| open_assigned_item(page, at))}
+            >
+                { verb }
+            </button>
+        </li>
+    }
+}
+
+fn render_hand_in(
+    page: &ActivityHandle,
+    active: &ActiveAssignment,
+    submission: &Submission,
+    is_grading: bool,
+) -> Html {
+    let work = &active.work;
+    let is_exam = active.assignment.exam().is_some();
+    let rename = {
+        let page = page.clone();
+        move |event: InputEvent| {
+            let name = event.target_unchecked_into::<HtmlInputElement>().value();
+            page.send(AssignmentEvent::Name(name));
+        }
+    };
+    let finish = page.on_click(move |page| {
+        let question = say("Hand in the exam now? You cannot continue it afterwards.");
+        let confirm =
+            |window: web_sys::Window| window.confirm_with_message(&question).unwrap_or(true);
+        if !is_exam || web_sys::window().is_none_or(confirm) {
+            hand_in_assignment(page);
+        }
+    });
+    let reopen = |page: &ActivityHandle| page.send(AssignmentEvent::Reopen);
+    let result = match work.ended_ms {
+        None => html! { <div key="none" hidden=true /> },
+        Some(_) if is_grading => {
+            html! {
+                <p key="grading" class="hint" role="status">
+                    { say("Waiting for the cluster to settle\u{2026}") }
+                </p>
+            }
+        }
+        Some(_) if submission.name.is_empty() => {
+            html! {
+                <p key="name" class="hint" role="status">
+                    { say("Type your name to get your result.") }
+                </p>
+            }
+        }
+        Some(_) => {
+            html! {
+                <ResultCode
+                    key={submission.to_code()}
+                    page={page.clone()}
+                    submission={submission.clone()}
+                />
+            }
+        }
+    };
+    // The props lag one frame behind the typing.
+    let name = active_assignment(page).map(|it| it.work.name.clone());
+    let is_done =
+        !is_exam && submission.items.iter().flat_map(|it| &it.steps).all(|it| !it.1.is_pending());
+    html! {
+        <div class="hand-in" hidden={work.started_ms.is_none()}>
+            <div class="hand-in-name">
+                <label class="field">
+                    { say("Your name") }
+                    <input
+                        type="text"
+                        autocomplete="off"
+                        maxlength={NAME_CHARS_MAX.to_string()}
+                        value={name}
+                        data-testid="assignment-name"
+                        oninput={rename}
+                    />
+                </label>
+                <button
+                    class={is_done.then_some("primary")}
+                    hidden={work.ended_ms.is_some()}
+                    data-testid="assignment-hand-in"
+                    onclick={finish}
+                >
+                    { say("Hand in") }
+                </button>
+                <span hidden={is_exam || !work.can_reopen(now_ms())}>
+                    { render_button(page, say("Reopen the assignment"), "", "assignment-reopen", reopen) }
+                </span>
+            </div>
+            <div>{ result }</div>
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct EarlierProps {
+    page: ActivityHandle,
+}
+
+/// Finds a learner's work by name, without showing the names of others.
+#[component]
+fn EarlierWork(props: &EarlierProps) -> Html {
+    let field = use_node_ref();
+    let is_unknown = use_state(|| false);
+    // Enter clicks the button too. A sandboxed frame would block the form's own submission.
+    let onclick = {
+        let page = props.page.clone();
+        let field = field.clone();
+        let is_unknown = is_unknown.clone();
+        move |event: MouseEvent| {
+            event.prevent_default();
+            let Some(field) = field.cast::<HtmlInputElement>() else { return };
+            let active = active_assignment(&page);
+            let found =
+                active.and_then(|it| it.find_learner(&Stores::of_browser(), &field.value()));
+            is_unknown.set(found.is_none());
+            if let Some(learner) = found {
+                page.send(AssignmentEvent::ContinueAs(learner));
+                field.set_value("");
+            }
+        }
+    };
+    html! {
+        <details class="earlier-work">
+            <summary data-testid="assignment-earlier">
+                { say("Did you already work on this assignment on this computer?") }
+            </summary>
+            <form class="hand-in-name">
+                <label class="field">
+                    { say("The name that you entered, if any") }
+                    <input
+                        ref={field}
+                        type="text"
+                        autocomplete="off"
+                        data-testid="assignment-earlier-name"
+                    />
+                </label>
+                <button data-testid="assignment-earlier-open" {onclick}>{ say("Show my work") }</button>
+            </form>
+            <p class="hint" role="status">
+                { is_unknown.then(|| say("There is no other work with this name on this computer.")) }
+            </p>
+        </details>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct CodeProps {
+    page: ActivityHandle,
+    submission: Submission,
+}
+
+/// Without a clipboard API, the copy button only selects the code.
+#[component]
+fn ResultCode(props: &CodeProps) -> Html {
+    let field = use_node_ref();
+    let is_copied = use_state(|| false);
+    let code = props.submission.to_code();
+    let submission = props.submission.clone();
+    let copy = {
+        let code = code.clone();
+        let field = field.clone();
+        let is_copied = is_copied.clone();
+        move |_| {
+            field.cast::<HtmlTextAreaElement>().iter().for_each(HtmlTextAreaElement::select);
+            let is_copied = is_copied.clone();
+            write_clipboard(&code, move |is_written| is_copied.set(is_written));
+        }
+    };
+    let save = move |_| _ = download(&submission.file_name(), submission.to_file().as_bytes());
+    html! {
+        <div class="result-code">
+            <textarea
+                ref={field}
+                readonly=true
+                rows="3"
+                translate="no"
+                aria-label={say("Result code")}
+                value={code}
+                data-testid="assignment-code"
+            />
+            <div class="verbs">
+                <button class="primary" data-testid="assignment-save" onclick={save}>
+                    { say("Download result file") }
+                </button>
+                <button aria-live="polite" data-testid="assignment-copy" onclick={copy}>
+                    { say(if *is_copied { "Copied" } else { "Copy code" }) }
+                </button>
+            </div>
+        </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ClockProps {
+    page: ActivityHandle,
+    active: ByIdentity<ActiveAssignment>,
+    /// An exam's own limit is not part of the work until the exam is opened.
+    limit_s: Option<u32>,
+    /// Only this copy hands the work in when no time is left.
+    in_bar: bool,
+}
+
+/// Shows the time left, or the time used if there is no limit or the work is handed in.
+#[component]
+fn Clock(props: &ClockProps) -> Html {
+    let work = &props.active.work;
+    let redraw = use_force_update();
+    let is_running = work.started_ms.is_some() && work.ended_ms.is_none();
+    use_effect_with(is_running, move |is_running| {
+        let interval = is_running.then(|| Interval::new(1000, move || redraw.force_update()));
+        move || drop(interval)
+    });
+    let remaining_s =
+        work.remaining_s(now_ms()).or(props.limit_s).filter(|_| work.ended_ms.is_none());
+    if props.in_bar && is_running && remaining_s == Some(0) {
+        let page = props.page.clone();
+        yew::platform::spawn_local(async move { hand_in_assignment(&page) });
+    }
+    let text = match remaining_s {
+        Some(seconds) => fill("{0} left", &[&format_minutes(seconds.into())]),
+        None => fill("{0} used", &[&format_minutes(work.elapsed_s(now_ms()).into())]),
+    };
+    let is_short = is_running && remaining_s.is_some_and(|seconds| seconds < WARNING_S);
+    html! {
+        <span
+            class={classes!("clock", is_short.then_some("bad"))}
+            role="timer"
+            data-testid={props.in_bar.then_some("assignment-clock")}
+        >
+            { text }
+        </span>
+    }
+}

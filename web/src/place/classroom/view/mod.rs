@@ -1,0 +1,258 @@
+//! The classroom: assigning work, doing it, reading the results, and the presenter window.
+
+mod answers;
+mod assign;
+pub(crate) mod exam_bar;
+mod learner;
+mod results;
+mod table;
+
+use crate::activity::handle::ActivityHandle;
+use crate::activity::lesson::localised_card_text;
+use crate::activity::puzzle::whiteboard::find_puzzle;
+use crate::activity::state::State;
+use crate::activity::workbench::library::Library;
+use crate::activity::workbench::page::Dialog;
+use crate::browser::language;
+use crate::browser::language::{fill, say};
+use crate::browser::storage::Stores;
+use crate::place::demonstration::drafts;
+use crate::place::teacher_tools::{Download, TeacherTools};
+use crate::session::section::{Place, Section};
+use crate::widgets::ByIdentity;
+use classroom::{Assignment, Item, Outcome, Submission};
+use frame::board::whiteboard::Question;
+use frame::{CardText, LessonIndex};
+use practice::Catalogue;
+use session_format::demonstration::Draft;
+use yew::prelude::*;
+
+const QUESTION_MINUTES: u16 = 3;
+
+/// The bars of an exam and an assignment, the learner's dialog, and the presenter window.
+pub(crate) fn render_teaching(page: ActivityHandle, state: &State) -> Html {
+    html! {
+        <div class="teaching">
+            <div class="teaching">
+                { crate::place::classroom::view::exam_bar::render_exam_bar(&page, state) }
+            </div>
+            <learner::LearnerView
+                page={page.clone()}
+                learner={state.page.learner.clone()}
+                library={state.page.library.clone()}
+                is_unassigned={state.lesson().is_some_and(|it| it.lesson.is_some() && it.assigned_item().is_none())}
+                is_grading={state.lesson().is_some_and(|it| it.is_grading())}
+                open={state.page.dialog == Dialog::Assignment}
+                has_bar={!state.page.is_presenting}
+            />
+            <span hidden=true>
+                { for TeacherTools::get().map(|it| (it.render_presenter_window)(page, state)) }
+            </span>
+        </div>
+    }
+}
+
+/// The sections Assignments and Results, of which at most one is `shown`.
+pub(crate) fn render_teacher_pages(
+    page: &ActivityHandle,
+    state: &State,
+    shown: Option<Section>,
+) -> Html {
+    // The code is fetched ahead on any page of Teach.
+    let is_teaching = shown.is_some_and(|it| it.place() == Place::Teach);
+    let has_window = state.page.presenter_window.is_some();
+    let is_assigning = shown == Some(Section::Assignments);
+    let assign = match TeacherTools::get() {
+        Some(tools) => (tools.render_assign_page)(page.clone(), state, is_assigning),
+        None => html! {
+            <div hidden={!is_assigning}>
+                if is_teaching || has_window {
+                    <Download page={page.clone()} />
+                }
+            </div>
+        },
+    };
+    html! {
+        <div class="teaching">
+            <div class="teaching">{ assign }</div>
+            <results::Results
+                page={page.clone()}
+                course={Course::new(&state.page.library)}
+                open={shown == Some(Section::Results)}
+                takes_drops={is_teaching}
+            />
+        </div>
+    }
+}
+
+pub(crate) fn render_assign_page(page: ActivityHandle, state: &State, open: bool) -> Html {
+    html! {
+        <assign::AssignPage
+            {page}
+            course={Course::new(&state.page.library)}
+            {open}
+            question={state.page.question.clone()}
+            demonstration={state.page.assigned_draft.clone()}
+        />
+    }
+}
+
+/// The lessons, incidents and exams of this site. A part is `None` until it has loaded.
+#[derive(Clone, PartialEq)]
+struct Course {
+    index: Option<ByIdentity<LessonIndex>>,
+    catalogue: Option<ByIdentity<Catalogue>>,
+    /// The teacher's complete demonstrations, with their ids. See [`use_drafts`].
+    drafts: Vec<(String, ByIdentity<Draft>)>,
+}
+
+/// The course with the teacher's demonstrations, which are read whenever their page opens.
+#[hook]
+fn use_drafts(course: &Course, is_open: bool) -> Course {
+    let drafts = use_memo(is_open, |is_open| {
+        let all = if *is_open { drafts::load_all(&Stores::of_browser()) } else { Vec::new() };
+        let complete = all.into_iter().filter(|(_, draft)| draft.problem().is_none());
+        Vec::from_iter(complete.map(|(_, draft)| (draft.id(), ByIdentity(draft.into()))))
+    });
+    Course { drafts: (*drafts).clone(), ..course.clone() }
+}
+
+impl Course {
+    fn new(library: &Library) -> Course {
+        let index = library.index.clone().and_then(Result::ok);
+        Course {
+            index,
+            catalogue: library.catalogue.clone().and_then(Result::ok),
+            drafts: Vec::new(),
+        }
+    }
+
+    fn find_draft(&self, item: &Item) -> Option<&Draft> {
+        self.drafts.iter().find(|(id, _)| *id == item.name()).map(|(_, draft)| &*draft.0)
+    }
+
+    /// An item's text and its minutes, if this site has it.
+    fn find_item(&self, item: &Item) -> Option<(CardText, u16)> {
+        let language = language::current_code();
+        if let Some(draft) = self.find_draft(item) {
+            let text = CardText { language, title: drafts::title(draft), ..CardText::default() };
+            return Some((text, draft.minutes().into()));
+        }
+        if let (Item::Puzzle(_), Some(puzzle)) = (item, find_puzzle(item.id())) {
+            // Many questions have the same words, so the logs tell them apart.
+            let mut title = puzzle.text.title;
+            let logs = Question::from_id(item.id()).map(|it| format!(" ({:#})", it.logs));
+            title.extend(logs.map(|logs| logs.replace('/', " / ")));
+            return Some((CardText { language, title, ..CardText::default() }, QUESTION_MINUTES));
+        }
+        self.find_card(item, &language).map(|(text, minutes)| (text.clone(), minutes))
+    }
+
+    fn find_card(&self, item: &Item, language: &str) -> Option<(&CardText, u16)> {
+        match item {
+            Item::Lesson(id) => {
+                let card = self.index.as_ref()?.lessons.iter().find(|card| card.id == *id)?;
+                Some((localised_card_text(card, language)?, card.minutes.into()))
+            }
+            Item::Incident(id) => {
+                let scenario = &self.catalogue.as_ref()?.incident(id)?.scenario;
+                Some((scenario.text(language)?, scenario.minutes.into()))
+            }
+            Item::Puzzle(id) => {
+                let card = self.catalogue.as_ref()?.puzzle(id)?;
+                // About a minute for each move of the best solution.
+                Some((card.text(language)?, u16::try_from(card.best_moves).ok()?))
+            }
+            Item::Exam(id) => {
+                let exam = self.catalogue.as_ref()?.exam(id)?;
+                Some((exam.text(language)?, exam.minutes))
+            }
+        }
+    }
+
+    fn render_title(&self, item: &Item) -> Html {
+        match self.find_item(item) {
+            Some((text, _)) => html! { <span lang={text.language.clone()}>{ &text.title }</span> },
+            None => html! { <span translate="no">{ item.name() }</span> },
+        }
+    }
+
+    /// The time limit in minutes, which for an exam defaults to its own.
+    fn limit_minutes(&self, assignment: &Assignment) -> Option<u16> {
+        let exam = || Some(self.find_item(&Item::Exam(assignment.exam()?.into()))?.1);
+        assignment.limit_minutes.or_else(exam)
+    }
+
+    /// The assignment's rules in one line.
+    fn format_rules(&self, assignment: &Assignment) -> String {
+        let limit = match self.limit_minutes(assignment) {
+            Some(minutes) => fill("Time limit {0} min", &[&minutes]),
+            None => fill("No time limit", &[]),
+        };
+        let allows_hints = assignment.allows_hints && assignment.exam().is_none();
+        let hints = say(if allows_hints { "Hints allowed" } else { "No hints" });
+        let rules = [&*limit, &hints, &fill("Seed {0}", &[&assignment.seed])];
+        rules.map(|rule| rule.replace(' ', "\u{a0}")).join(" \u{b7} ")
+    }
+}
+
+/// An outcome's class, its sign and its name. The signs make it readable without colour.
+fn outcome_appearance(outcome: Outcome) -> (&'static str, &'static str, AttrValue) {
+    match outcome {
+        Outcome::Alone => ("alone", "\u{2713}", say("Alone")),
+        Outcome::Helped => ("helped", "?", say("With help")),
+        Outcome::Skipped => ("skipped", "\u{bb}", say("Shown or skipped")),
+        Outcome::NotDone => ("not-done", "\u{2013}", say("Not done")),
+        Outcome::GivenUp => ("given-up", "!", say("Given up")),
+        Outcome::Wrong => ("wrong", "\u{d7}", say("Wrong")),
+        Outcome::NeverOpened => ("never-opened", "\u{b7}", say("Never opened")),
+    }
+}
+
+fn render_outcome_mark(outcome: Outcome) -> Html {
+    let (class, sign, name) = outcome_appearance(outcome);
+    html! {
+        <span
+            class={classes!("outcome", class)}
+            role="img"
+            aria-label={name.clone()}
+            title={name}
+            data-outcome={class}
+        >
+            { sign }
+        </span>
+    }
+}
+
+/// The outcomes that occur in these results, and those that every lesson can have.
+fn listed_outcomes(submissions: &[&Submission]) -> Vec<Outcome> {
+    let usual = [Outcome::Alone, Outcome::Helped, Outcome::Skipped, Outcome::NotDone];
+    let steps = || submissions.iter().flat_map(|it| &it.items).flat_map(|it| &it.steps);
+    let is_listed =
+        |outcome: &Outcome| usual.contains(outcome) || steps().any(|it| it.1 == *outcome);
+    Outcome::ALL.into_iter().filter(is_listed).collect()
+}
+
+fn render_legend(outcomes: &[Outcome]) -> Html {
+    let entry = |outcome| {
+        html! {
+            <li>
+                <span aria-hidden="true">{ render_outcome_mark(outcome) }</span>
+                { outcome_appearance(outcome).2 }
+            </li>
+        }
+    };
+    html! { <ul class="outcome-legend">{ for outcomes.iter().copied().map(entry) }</ul> }
+}
+
+/// Shown to both teachers and learners.
+fn render_disclaimer() -> Html {
+    html! {
+        <p class="hint" data-testid="not-proof">
+            {
+                say("A result is not proof against cheating. The learner's own browser creates it, \
+                    and its checksum only detects accidental changes.")
+            }
+        </p>
+    }
+}

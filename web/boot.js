@@ -1,6 +1,7 @@
 // Starts the conductor's worker and the UI, and downloads the modules that the URL's activity needs.
 import { loadModule, loadModuleAhead, loadScript, loadStyle, offerCancellation, prefetch, reporter, whenLoaded } from './downloads.js';
 import { fetchFile, importFile, reportLoads, reportMissing } from './files.js';
+import { open as openStores } from './store.js';
 
 // The bundler fills it in; see its module `boot`.
 const BUILD = {};
@@ -37,8 +38,11 @@ const boot = (globalThis.etcdlabBoot = {
   downloadEverything: async () => (await loadOffline()).downloadEverything(),
   // Resolves when a reload would start a newer version.
   whenUpdated: () => updated,
-  storeUpload: ([key, content]) => loadScript('./uploads.js').then((uploads) => uploads.store(key, content).then(uploads.prune)),
+  storeUpload: ([key, content]) => loadScript('./uploads.js').then((uploads) => uploads.store(key, content)),
+  pruneUploads: (deleted) => loadScript('./uploads.js').then((uploads) => uploads.prune(deleted)),
   loadUploads: (text) => loadScript('./uploads.js').then((uploads) => uploads.load(text)),
+  // The page's view of `store.js`. A course or an embedded page sees only a part.
+  stores: null,
   // Set by `course.js`: the fragment of a link that carries the page's course, if it fits into one.
   courseFragment: undefined,
   draftLink: undefined,
@@ -324,20 +328,23 @@ function acceptLessons(event) {
 
 // Older versions kept built-in work in the storage of the link that was open.
 async function adoptLinkWork() {
-  const links = Object.keys(localStorage).flatMap((key) => key.match(/^etcd-lab\.course link:\S* /) ?? []);
-  if (links.every((prefix) => localStorage.getItem(`${prefix}etcd-lab.adopted`))) return;
+  const { shared } = boot.stores;
+  const links = shared.keys().flatMap((key) => key.match(/^etcd-lab\.course link:\S* /) ?? []);
+  if (links.every((prefix) => shared.getItem(`${prefix}etcd-lab.adopted`))) return;
   const [{ adoptFromLinks }, previews] = await Promise.all([importFile('./link-storage.js'), fetchFile(BUILD.languages[0].previews)]);
-  adoptFromLinks(await previews.json());
+  adoptFromLinks(shared, await previews.json());
 }
 
 async function startPage() {
+  const stores = isEmbedded || openStores();
   const words = speakFirst();
   showPreview(words).catch(() => {});
   const translator = loadScript('./translated.js').then((it) => it.followTranslator(document.getElementById('app')));
   const [ui, embedded] = await Promise.all([loadScript('./ui.js'), isEmbedded && loadScript('./embedded.js'), words, translator]);
+  boot.stores = await (embedded ? embedded.isolateStores() : stores);
   const course = !boot.attached && new URLSearchParams(location.search).get('course');
   if (course) await (await loadScript('./course.js')).enter(course);
-  // If the storage is blocked or full, the next visit tries again.
+  // If a download fails, the next visit tries again.
   else if (!isEmbedded) await adoptLinkWork().catch(() => {});
   await ui.default({ module_or_path: (await boot.loadModule('ui')).module });
   loadStyle('./later.css');

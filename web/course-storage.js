@@ -1,8 +1,10 @@
 // @ts-check
 // A course's stored data: a copy of its files, and a part of the browser's storage that is its own.
 import { result, transact } from './database.js';
+import { inMemory } from './store.js';
 
 /** @typedef {import('./course-types').Files} Files */
+/** @typedef {import('./store.js').Store} Store */
 
 /** The value of `?course=` for the lessons that were last dropped on the page. */
 export const PREVIEW = 'preview';
@@ -13,8 +15,6 @@ export const TRIAL = 'trial';
 
 const COPIES_MAX = 5;
 const COURSES = 'etcd-lab.course ';
-// All courses together. The rest of the browser's quota stays free for the lab's own activities.
-const CHARS_MAX = 1_500_000;
 // Only the visitor can change it, and `boot.js` reads it before the course is loaded.
 const SHARED_KEY = 'etcd-lab.language';
 
@@ -40,47 +40,29 @@ export function loadCopy(course) {
 }
 
 /**
- * Replaces `localStorage` and `sessionStorage` by views of the course's own keys, so that no code of
- * this page can reach the others. Returns a function that deletes those keys and ends all writing.
+ * Replaces the page's stores by views of the course's own keys. Returns a function that deletes those keys
+ * and ends all writing.
  * @param {string} course A URL, `PREVIEW`, `TRIAL`, or `LINK` with the header of its fragment. None has a space.
- * @param {(own: Storage, lab: Storage) => Storage} [share] Adds a part of the lab's `localStorage` to the view.
+ * @param {(own: Store, lab: Store) => Store} [share] Adds a part of the lab's work to the view.
  */
 export function confineStorage(course, share) {
   const prefix = `${COURSES}${course} `;
   const fullKey = (/** @type {string} */ key) => (key === SHARED_KEY ? key : prefix + key);
-  let isReadOnly = course === TRIAL;
-  /** @type {(storage: Storage) => Storage} */
-  const confine = (storage) => {
-    const keys = (start = prefix) => Array.from({ length: storage.length }, (_, index) => storage.key(index) ?? '').filter((key) => key.startsWith(start));
-    return {
-      get length() {
-        return keys().length;
-      },
-      key: (index) => keys()[index]?.slice(prefix.length) ?? null,
-      getItem: (key) => storage.getItem(fullKey(key)),
-      removeItem: (key) => storage.removeItem(fullKey(key)),
-      clear: () => keys().forEach((key) => storage.removeItem(key)),
-      setItem(key, value) {
-        const others = keys(COURSES).filter((other) => other !== fullKey(key));
-        const chars = others.reduce((sum, other) => sum + other.length + (storage.getItem(other)?.length ?? 0), fullKey(key).length + value.length);
-        if (isReadOnly || chars > CHARS_MAX) throw new DOMException(key, 'QuotaExceededError');
-        storage.setItem(fullKey(key), value);
-      },
-    };
-  };
-  const views = /** @type {const} */ (['localStorage', 'sessionStorage']).flatMap((name) => {
-    try {
-      if (!window[name]) return [];
-    } catch {
-      // Storage is blocked, so there is nothing to confine.
-      return [];
-    }
-    const own = confine(window[name]);
-    Object.defineProperty(window, name, { value: (name === 'localStorage' && share?.(own, window[name])) || own });
-    return [own];
+  let isDeleted = false;
+  /** @type {(store: Store) => Store} */
+  const confine = (store) => ({
+    keys: () => store.keys().filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length)),
+    getItem: (key) => store.getItem(fullKey(key)),
+    setItem: (key, text) => isDeleted || store.setItem(fullKey(key), text),
+    removeItem: (key) => store.removeItem(fullKey(key)),
+    savedAt: (key) => store.savedAt(fullKey(key)),
   });
+  /** @type {import('./store.js').Stores} */
+  const stores = Reflect.get(window, 'etcdlabBoot').stores;
+  const [own, tab] = [stores.shared, stores.tab].map((it) => (course === TRIAL ? inMemory() : confine(it)));
+  Object.assign(stores, { shared: share?.(own, stores.shared) ?? own, tab });
   return () => {
-    isReadOnly = true;
-    views.forEach((view) => view.clear());
+    isDeleted = true;
+    for (const view of [own, tab]) view.keys().forEach(view.removeItem);
   };
 }

@@ -7,7 +7,8 @@
 import { boot, compile, create, draftLink, failure, parseAddress, renderError, renderProblems, say, styled } from './course-check.js';
 import { LINK, PREVIEW, TRIAL, confineStorage, loadCopy, saveCopy } from './course-storage.js';
 import { itemName, shareBuiltIn } from './link-storage.js';
-import { store as storeUpload } from './uploads.js';
+
+/** @typedef {import('./store.js').Store} Store */
 
 /** @typedef {import('./course-types').Report} Report */
 
@@ -83,7 +84,7 @@ async function loadLink() {
     const drill = name.match(/^drill\.(.*)/)?.[1];
     return drill ? !builtInDrills.includes(String.fromCharCode(drill.length) + drill) : names.includes(name);
   };
-  const share = (/** @type {Storage} */ own, /** @type {Storage} */ lab) => shareBuiltIn(own, lab, isLinked);
+  const share = (/** @type {Store} */ own, /** @type {Store} */ lab) => shareBuiltIn(own, lab, isLinked);
   return { report, share, origin: say('This link adds lessons that are not part of etcd-lab.') };
 }
 
@@ -98,8 +99,6 @@ function supplyLessons({ files, missing, fragment }, hasBuiltIn) {
   boot.fetchDrills = () => boot.fetchLessons('lessons/drills.bin');
   boot.fetchLibrary = () => boot.fetchLessons('lessons/library.bin');
   boot.fetchPractice = () => boot.fetchLessons('lessons/practice.bin');
-  // Pruning would delete the uploads of the sessions that this page cannot see.
-  boot.storeUpload = ([key, content]) => storeUpload(key, content);
   document.documentElement.dataset.missing = missing;
 }
 

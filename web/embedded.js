@@ -6,44 +6,31 @@
 /// <reference path="embed.d.ts" />
 import { loadStyle } from './downloads.js';
 import { createBlockRunner } from './embedded-blocks.js';
+import { inMemory, open } from './store.js';
 
 const VERSION = 1;
 const VIEWS = ['blocks', 'diagram', 'terminal', 'lesson', 'story', 'puzzle', 'full'];
 const METHODS = ['exec', 'interrupt', 'state', 'act', 'link', 'traceHash'];
 const TIME_ACTIONS = ['hold', 'run', 'step', 'seek'];
 const PLAY_DELAY_MS = 1000;
-// The stored values that a lesson or a puzzle shares with the full lab. A course puts its address first.
-const PROGRESS_KEY = /(^| )etcd-lab\.(lessons$|puzzle\.)/;
+// The stored value that a lesson or a puzzle shares with the full lab. A course puts its address first.
+const PROGRESS_KEY = /(^| )etcd-lab\.lessons$/;
 
 const params = new URLSearchParams(location.search);
 const view = params.get('embed') || 'full';
 
 /**
  * Keeps values in memory, so that the parent can neither read nor replace the visitor's sessions.
- * @param {'localStorage' | 'sessionStorage'} name
- * @param {boolean} keepsProgress
+ * @returns {Promise<import('./store.js').Stores>}
  */
-function isolateStorage(name, keepsProgress) {
-  /** @type {Storage | null} */
-  let real = null;
-  try {
-    if (keepsProgress) real = window[name];
-  } catch {
-    // Storage is blocked, so progress stays in memory too.
-  }
-  const items = new Map();
-  /** @type {Storage} */
-  const value = {
-    get length() {
-      return items.size;
-    },
-    key: (index) => [...items.keys()][index] ?? null,
-    getItem: (key) => (real && PROGRESS_KEY.test(key) ? real.getItem(key) : (items.get(key) ?? null)),
-    setItem: (key, text) => (real && PROGRESS_KEY.test(key) ? real.setItem(key, text) : items.set(key, text)),
-    removeItem: (key) => (real && PROGRESS_KEY.test(key) ? real.removeItem(key) : items.delete(key)),
-    clear: () => items.clear(),
+export async function isolateStores() {
+  const memory = inMemory();
+  const real = ['lesson', 'puzzle'].includes(view) ? (await open()).shared : memory;
+  const of = (/** @type {string} */ key) => (PROGRESS_KEY.test(key) ? real : memory);
+  return {
+    shared: { ...memory, getItem: (key) => of(key).getItem(key), setItem: (key, text) => of(key).setItem(key, text) },
+    tab: inMemory(),
   };
-  Object.defineProperty(window, name, { value });
 }
 
 // Focusing an element would take the parent's keyboard and scroll it to the frame.
@@ -111,8 +98,6 @@ export function serveParent() {
 if (!VIEWS.includes(view)) throw new Error(`embed=${view} is not one of ${VIEWS.slice(1).join(', ')}`);
 document.documentElement.dataset.embed = view;
 loadStyle('./embedded.css');
-isolateStorage('localStorage', ['lesson', 'puzzle'].includes(view));
-isolateStorage('sessionStorage', false);
 // No session outlives the frame, so its uploads need not either.
 Reflect.get(window, 'etcdlabBoot').storeUpload = async () => {};
 leaveFocusWithParent();

@@ -7,18 +7,16 @@
  * others are written like `puzzle.ID` and `drill.ID`.
  * @typedef {(name: string) => boolean} IsLinked
  */
+/** @typedef {import('./store.js').Store} Store */
 
 const PROGRESS = 'etcd-lab.lessons';
 const DRILLS = 'etcd-lab.drills';
 // Each of these keys holds one piece of work.
-const WORK = /^etcd-lab\.(demonstration|draft|session|exam)\./;
+const WORK = /^etcd-lab\.(demonstration|draft|session|exam|name)\./;
 // In a link's storage: the built-in work that older versions have left there was added to the lab's.
 const ADOPTED = 'etcd-lab.adopted';
 const LINK_PREFIX = /^etcd-lab\.course link:\S* /;
 const ITEM_KINDS = ['lesson', 'incident', 'exam', 'puzzle', 'drill', 'scene'];
-
-/** @type {(storage: Storage) => string[]} */
-const keysOf = (storage) => Array.from({ length: storage.length }, (_, index) => storage.key(index) ?? '');
 
 /** @type {(kind: string, id: string) => string} */
 export const itemName = (kind, id) => (kind === 'lesson' ? id : `${kind}.${id}`);
@@ -63,7 +61,7 @@ function joinLines(key, lines) {
 
 /**
  * Adds the built-in work that older versions have put into a link's storage to the lab's, once.
- * @type {(link: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>, keys: string[], lab: Storage, isLinked: IsLinked) => void}
+ * @type {(link: Pick<Store, 'getItem' | 'setItem' | 'removeItem'>, keys: string[], lab: Store, isLinked: IsLinked) => void}
  */
 function adopt(link, keys, lab, isLinked) {
   if (link.getItem(ADOPTED)) return;
@@ -86,39 +84,36 @@ function adopt(link, keys, lab, isLinked) {
 
 /**
  * Adopts from all links, for a page that has none and so does not know their items.
+ * @param {Store} lab
  * @param {Record<string, unknown>} builtIn Has a key such as `lesson=v1` for each built-in lesson and puzzle.
  */
-export function adoptFromLinks(builtIn) {
+export function adoptFromLinks(lab, builtIn) {
   /** @type {IsLinked} */
   const isLinked = (name) => (name.includes('.') ? name.startsWith('puzzle.') && !(name.replace('.', '=') in builtIn) : !(`lesson=${name}` in builtIn));
-  const keys = keysOf(localStorage);
+  const keys = lab.keys();
   for (const prefix of new Set(keys.flatMap((key) => key.match(LINK_PREFIX) ?? []))) {
     const link = {
-      getItem: (/** @type {string} */ key) => localStorage.getItem(prefix + key),
-      setItem: (/** @type {string} */ key, /** @type {string} */ value) => localStorage.setItem(prefix + key, value),
-      removeItem: (/** @type {string} */ key) => localStorage.removeItem(prefix + key),
+      getItem: (/** @type {string} */ key) => lab.getItem(prefix + key),
+      setItem: (/** @type {string} */ key, /** @type {string} */ value) => lab.setItem(prefix + key, value),
+      removeItem: (/** @type {string} */ key) => lab.removeItem(prefix + key),
     };
     const own = keys.filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length));
-    adopt(link, own, localStorage, isLinked);
+    adopt(link, own, lab, isLinked);
   }
 }
 
 /**
- * The `localStorage` of a page with a link.
- * @type {(link: Storage, lab: Storage, isLinked: IsLinked) => Storage}
+ * The store of a page with a link.
+ * @type {(link: Store, lab: Store, isLinked: IsLinked) => Store}
  */
 export function shareBuiltIn(link, lab, isLinked) {
-  try {
-    adopt(link, keysOf(link), lab, isLinked);
-  } catch {
-    // The storage is full. The next visit tries again.
-  }
+  adopt(link, link.keys(), lab, isLinked);
   const isList = (/** @type {string} */ key) => key === PROGRESS || key === DRILLS;
   const labWork = (/** @type {string} */ key) => {
     const value = WORK.test(key) ? lab.getItem(key) : null;
     return value === null || isLinkedWork(key, value, isLinked) ? null : value;
   };
-  const keys = () => [...new Set([...keysOf(link), ...keysOf(lab).filter((key) => isList(key) || labWork(key) !== null)])];
+  const keys = () => [...new Set([...link.keys(), ...lab.keys().filter((key) => isList(key) || labWork(key) !== null)])];
 
   /** @type {(key: string, text: string) => void} */
   const writeList = (key, text) => {
@@ -131,11 +126,8 @@ export function shareBuiltIn(link, lab, isLinked) {
     if (lines.length || before.length) lab.setItem(key, joinLines(key, lines));
   };
   return {
-    get length() {
-      return keys().length;
-    },
-    key: (index) => keys()[index] ?? null,
-    clear: link.clear,
+    keys,
+    savedAt: (key) => link.savedAt(key) ?? lab.savedAt(key),
     getItem(key) {
       if (!isList(key)) return labWork(key) ?? link.getItem(key);
       const lines = [...splitLines(key, lab.getItem(key), isLinked)[0], ...splitLines(key, link.getItem(key), isLinked)[1]];
@@ -147,8 +139,7 @@ export function shareBuiltIn(link, lab, isLinked) {
     },
     removeItem(key) {
       link.removeItem(key);
-      // The session of a link's lesson pushes out none of the lab's.
-      if (labWork(key) !== null && !opensLinked(location.search, isLinked)) lab.removeItem(key);
+      if (labWork(key) !== null) lab.removeItem(key);
     },
   };
 }

@@ -9,6 +9,7 @@ pub mod mock_host;
 pub mod plan;
 pub mod program;
 pub mod recordings;
+pub mod storage;
 mod tab;
 pub mod user;
 mod webdriver;

@@ -188,3 +188,19 @@ pub fn choose_binary_file(lab: &LabPage, css: &str, name: &str, bytes: &[u8]) {
         json!(css)
     ));
 }
+
+/// The content of the file that a click saves.
+pub fn download(lab: &LabPage, css: &str) -> String {
+    lab.eval(
+            "window.saved = null;
+             HTMLAnchorElement.prototype.click = function () { saved = window.blobs.get(this.href) };
+             if (!window.blobs) {
+                 const create = URL.createObjectURL;
+                 window.blobs = new Map();
+                 URL.createObjectURL = (blob) => { const url = create(blob); blobs.set(url, blob); return url };
+             }",
+        );
+    lab.find(css).click();
+    lab.wait_until("a saved file", || lab.eval("return !!saved") == true);
+    lab.await_promise("saved.text()", vec![]).as_str().expect("a text").into()
+}

@@ -1,6 +1,7 @@
 //! Browser tests of the rule that one activity owns each session, and that a candidate who wanders
 //! off, opens a second tab, reloads or runs out of storage loses nothing.
 
+use etcd_lab_tests::storage::OBEY_FULL_STORAGE;
 use std::collections::BTreeSet;
 
 use etcd_lab_tests::browser::LabPage;
@@ -32,6 +33,7 @@ window.Tab = class {
     await until('the page', () => !this.window.isOld && this.window.etcdlab);
     await this.window.etcdlab.ready;
     this.window.confirm = () => true;
+    obeyFullStorage(this.window);
   }
   async click(testid) {
     (await until(testid, () => this.find(`[data-testid=${testid}]:enabled`))).click();
@@ -153,7 +155,7 @@ fn a_resumed_playground_is_not_paused_by_an_immediate_reload() {
     lab.eval(
         "document.querySelector('[data-testid=playground-button]').click();
          dispatchEvent(new Event('pagehide'));
-         Storage.prototype.setItem = Storage.prototype.removeItem = () => {};",
+         for (const it of Object.values(etcdlabBoot.stores)) if (it) it.setItem = it.removeItem = () => {};",
     );
     lab.reload();
     assert_eq!(lab.exec_api("cat /tmp/mine").1, "playground\n");
@@ -169,8 +171,7 @@ fn a_task_that_was_left_before_its_last_command_ended_is_graded_at_the_end() {
     lab.eval(&format!("etcdlab.exec({line}).catch(() => {{}})"));
     // The first command has already marked the task as settling, so look for the line itself.
     lab.wait_until("the recording", || {
-        let text = lab.eval("return localStorage['etcd-lab.exam.cka']");
-        let attempt = text.as_str().and_then(practice::Attempt::parse).expect("an attempt");
+        let attempt = practice::Attempt::parse(&lab.stored("exam.cka")).expect("an attempt");
         let task = attempt.task("quota").filter(|task| task.is_settling);
         let session = task.and_then(|it| session_format::decode(it.session.as_ref()?).session);
         let mut inputs = session.iter().flat_map(|it| &it.branches[0].log.inputs);
@@ -225,10 +226,7 @@ fn a_task_that_an_update_has_changed_keeps_its_points() {
     lab.id("exam-task-6").and(":enabled").click();
     wait_for_task(&lab, 2, "replace-member");
     // As if another version had graded another variant.
-    lab.eval(
-        r"const key = 'etcd-lab.exam.cka';
-          localStorage[key] = localStorage[key].replace(/graded quota \d+ \d+/, 'graded quota 3 1')",
-    );
+    lab.edit_stored("exam.cka", r"graded quota \d+ \d+", "'graded quota 3 1'");
     lab.id("exam-task-10").and(":enabled").click();
     wait_for_notice(&lab, "An update of this site has changed this task");
     lab.exec_api("etcdctl del --prefix /");
@@ -285,9 +283,11 @@ struct Tab {
 fn perform(lab: &LabPage, at: usize, tab: &mut Tab, step: Step) -> Value {
     let script = match (step, tab.task) {
         (Step::OpenPlayground, _) => "await tab.click('playground-button')".into(),
-        (Step::OpenLesson, _) => "await tab.click('teach-button'); await tab.click('lessons-button');
+        (Step::OpenLesson, _) => {
+            "await tab.click('teach-button'); await tab.click('lessons-button');
             await tab.click('lesson-v1'); await until('v1', () => tab.find('[data-lesson=v1]'))"
-            .into(),
+                .into()
+        }
         (Step::OpenDrill, _) => "await tab.click('drills-button')".into(),
         (Step::OpenTask { attempt, task }, shown) => {
             let seed = SEEDS[attempt];
@@ -295,7 +295,9 @@ fn perform(lab: &LabPage, at: usize, tab: &mut Tab, step: Step) -> Value {
             let open = if shown.is_some_and(|(shown, _)| shown == seed) {
                 format!("await tab.click('exam-task-{number}')")
             } else {
-                format!("await tab.load((it) => it.href = base + '?exam=cka&seed={seed}&task={id}')")
+                format!(
+                    "await tab.load((it) => it.href = base + '?exam=cka&seed={seed}&task={id}')"
+                )
             };
             format!(
                 "{open}; await until('{id}', () => tab.find('[data-lesson=\"exam.cka.{seed}.{id}\"]'));
@@ -309,16 +311,12 @@ fn perform(lab: &LabPage, at: usize, tab: &mut Tab, step: Step) -> Value {
              await tab.window.etcdlab.act({{kind: 'speed', value: 1}})",
             json!(solution(seed, TASKS[task].0))
         ),
-        (Step::DamageTask | Step::ResetTask, Some(_)) => "await tab.click('lesson-reset-step')".into(),
-        (Step::Reload, _) => "await tab.load((it) => it.reload())".into(),
-        (Step::FillStorage, _) => "for (let size = 1 << 23, n = 0; size >= 1; n++) {
-              try { localStorage[`junk${n}-${Date.now()}`] = 'x'.repeat(size) } catch { size >>= 1 }
-            }"
-        .into(),
-        (Step::FreeStorage, _) => {
-            "for (const key of Object.keys(localStorage)) if (key.startsWith('junk')) delete localStorage[key]"
-                .into()
+        (Step::DamageTask | Step::ResetTask, Some(_)) => {
+            "await tab.click('lesson-reset-step')".into()
         }
+        (Step::Reload, _) => "await tab.load((it) => it.reload())".into(),
+        (Step::FillStorage, _) => "localStorage.full = 1".into(),
+        (Step::FreeStorage, _) => "delete localStorage.full".into(),
         _ => return Value::Null,
     };
     match step {
@@ -347,7 +345,11 @@ fn a_wandering_candidate_keeps_every_solved_task() {
     for seed in sample((1..).filter(solves).take(4), 4) {
         let lab = LabPage::start();
         lab.goto("manifest.webmanifest");
-        lab.eval(&format!("{TAB_SCRIPT}; window.base = {}", json!(lab.url())));
+        lab.eval(&format!(
+            "{TAB_SCRIPT}; window.base = {}; window.obeyFullStorage = {}",
+            json!(lab.url()),
+            OBEY_FULL_STORAGE
+        ));
         run(
             &lab,
             "window.tabs = [new Tab(), new Tab()];
@@ -376,14 +378,14 @@ fn a_wandering_candidate_keeps_every_solved_task() {
         }
         perform(&lab, at, &mut tabs[at], Step::FreeStorage);
         for (seed, task) in solved {
-            // Each tab stores what only it has, when it next shows the attempt.
+            // Each tab stores what only it has, with its next write.
             for (at, tab) in tabs.iter_mut().enumerate() {
                 let attempt = SEEDS.iter().position(|it| *it == seed).expect("one of them");
                 perform(&lab, at, tab, Step::OpenTask { attempt, task });
+                perform(&lab, at, tab, Step::Work);
             }
-            let texts = run(&lab, "return Object.values(localStorage)");
-            let texts = texts.as_array().expect("values").iter().filter_map(Value::as_str);
-            let mut attempts = texts.filter_map(practice::Attempt::parse);
+            let mut attempts =
+                lab.all_stored().into_iter().filter_map(|it| practice::Attempt::parse(&it.1));
             let attempt = attempts.find(|it| it.seed == seed as u64).expect("it is stored");
             let task = attempt.task(TASKS[task].0).expect("it has the task");
             assert_eq!(task.points(), task.weight, "{task:?}");

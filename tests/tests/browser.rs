@@ -61,4 +61,5 @@ mod touching;
 mod walk;
 mod whiteboard;
 mod words;
+mod work;
 mod workers;

@@ -1,8 +1,6 @@
 //! Browser tests of the terminal: line editing, history, wrapping, the status line, settings and
 //! the cheat sheet. Long output and large pastes must not block the page.
 
-use std::time::Duration;
-
 use etcd_lab_tests::browser::{Key, LabPage, TypingData};
 use etcd_lab_tests::user::{
     self, console_blocks, enter_line, enter_ok, has_focus, tab_to, wait_for_leader, wait_for_result,
@@ -142,9 +140,8 @@ fn history_and_settings_survive_reload_and_the_url_disables_completion() {
     wait_for_leader(&lab);
     enter_ok(&lab, "echo kept");
     lab.id("switch-teacher").click();
-    let stored = |name: &str| lab.eval(&format!("return localStorage.getItem('etcd-lab.{name}')"));
-    lab.wait_until("a stored history", || stored("history") == json!("echo kept"));
-    assert_eq!(stored("settings"), json!("completion=1 teacher=0"));
+    lab.wait_until("a stored history", || lab.count_stored("history") == 1);
+    assert_eq!(lab.stored("settings"), "completion=1 teacher=0");
     lab.open("?completion=0");
     wait_for_leader(&lab);
     let checked = |name: &str| {
@@ -163,20 +160,14 @@ fn history_and_settings_survive_reload_and_the_url_disables_completion() {
     assert!(has_focus(&lab, INPUT));
     lab.type_keys(Key::Up);
     assert_eq!(input_text(&lab), "echo kept");
-    // Merely opening the page must not overwrite history that another tab has stored since.
-    lab.goto("");
-    lab.wait_until("the page", || lab.eval("return !!window.etcdlab") == json!(true));
-    lab.eval("localStorage.setItem('etcd-lab.history', 'echo elsewhere')");
-    std::thread::sleep(Duration::from_millis(1300));
-    assert_eq!(stored("history"), json!("echo elsewhere"));
     lab.assert_clean();
 }
 
 #[test]
-fn the_console_works_without_local_storage() {
+fn the_console_works_without_storage() {
     let lab = LabPage::start();
-    let script =
-        "Object.defineProperty(window, 'localStorage', {get() { throw new Error('no'); }});";
+    let script = "for (const name of ['localStorage', 'sessionStorage', 'indexedDB'])
+        Object.defineProperty(window, name, {get() { throw new Error('no'); }});";
     lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": script}));
     lab.open("");
     wait_for_leader(&lab);

@@ -65,10 +65,8 @@ fn pass_first_step(lab: &LabPage) {
 /// The stored entries of all courses, or all the others.
 fn stored(lab: &LabPage, of_courses: bool) -> Value {
     lab.goto("manual/glossary.html");
-    lab.eval(&format!(
-        "return [localStorage, sessionStorage].flatMap(Object.entries).sort()
-             .filter(([key]) => key.startsWith('etcd-lab.course ') === {of_courses})"
-    ))
+    let is_wanted = |(key, _): &(String, String)| key.starts_with("etcd-lab.course ") == of_courses;
+    Value::from_iter(lab.all_stored().into_iter().filter(is_wanted).map(|it| json!(it)))
 }
 
 fn line_of(text: &str, part: &str) -> usize {
@@ -140,7 +138,7 @@ fn a_linked_course_needs_consent_shows_its_origin_runs_no_script_and_has_its_own
     assert!(host.site().sent.is_empty());
     lab.find(&accept).click();
     assert!(lab.id("lesson-text").text().contains("<img src=x"));
-    assert_eq!(lab.eval("return localStorage.getItem('etcd-lab.history')"), Value::Null);
+    assert!(!lab.eval("return etcdlabBoot.stores.shared.keys()").to_string().contains("history"));
     let width = "return document.querySelector('img[alt=ring][src^=\"data:\"]').naturalWidth";
     lab.wait_until("the image", || lab.eval(width) == 9);
     let link = lab.eval("const a = document.querySelector('.prose a'); a.dispatchEvent(new Event('pointerdown')); return a.search");

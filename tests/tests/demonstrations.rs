@@ -129,7 +129,7 @@ fn built_in_work_goes_to_the_labs_storage_and_the_links_does_not(lab: &LabPage, 
     );
     lab.open("?seed=1");
     let steps =
-        lab.eval("return localStorage['etcd-lab.lessons'].match(/^step \\S+ \\S+/gm).sort()");
+        lab.eval("return etcdlabBoot.stores.shared.getItem('etcd-lab.lessons').match(/^step \\S+ \\S+/gm).sort()");
     assert_eq!(steps, serde_json::json!(["step v1 put", "step v2 old"]));
 }
 

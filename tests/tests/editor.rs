@@ -216,8 +216,7 @@ fn unsaved_text_survives_a_reload_but_not_a_discard(lab: &LabPage) {
     type_keys(lab, ":q!⏎");
     wait_until_closed(lab);
     assert_eq!(read_file(lab, "notes"), "saved\n");
-    let drafts = "return Object.keys(localStorage).filter((key) => key.includes('.draft.')).length";
-    lab.wait_until("no draft", || lab.eval(drafts) == 0);
+    lab.wait_until("no draft", || lab.count_stored(".draft.") == 0);
 }
 
 #[test]

@@ -187,7 +187,7 @@ fn a_page_of_the_site_runs_blocks_under_its_policy_offline_and_apart_from_the_pl
         page.eval("return !!navigator.serviceWorker.controller") == true
     });
     page.goto("page.html");
-    let stored = || page.eval("return [{...localStorage}, {...sessionStorage}]");
+    let stored = || page.all_stored();
     let before = stored();
     assert_eq!(run_block(&page, 0), "0\n");
     click(&page, 1, "reset");

@@ -27,6 +27,7 @@
 //! - `download SELECTOR PART…`: a click saves a file with these parts. `files`: the site has these.
 //! - `trace NAME`: the run equals that of an earlier journey's step with this name.
 
+use etcd_lab_tests::user::download;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -41,7 +42,7 @@ use test_support::stored_file_beside;
 
 use crate::demonstrations::{advance_to, play};
 use crate::puzzles::click_move;
-use crate::stored::{local_storage_item, read_text};
+use crate::stored::read_text;
 
 /// The address of the teacher's site in the recordings.
 const RECORDED_SITE: &str = "http://127.0.0.1:18200/";
@@ -200,13 +201,13 @@ impl<'t> Journey<'t> {
                 });
             }
             "progress" => until(&|| {
-                let stored = local_storage_item(lab, "etcd-lab.lessons");
+                let stored = lab.stored("lessons");
                 self.read(object).lines().all(|line| stored.lines().any(|it| it == line))
             }),
             "run" => assert_eq!(self.run(object), argument),
             "until" => until(&|| self.run(object) == argument),
             "download" => {
-                let file = self.download(css);
+                let file = download(lab, css);
                 assert!(argument.split("  ").all(|part| file.contains(part)), "{line}: {file}");
             }
             "files" => {
@@ -239,22 +240,6 @@ impl<'t> Journey<'t> {
         self.lab.await_promise("etcdlab.ready.then(() => true)", vec![]);
         self.lab.act(json!({"kind": "play"}));
         join_words(&self.lab.exec_api(command).1)
-    }
-
-    /// The content of the file that a click saves.
-    fn download(&self, css: &str) -> String {
-        self.lab.eval(
-            "window.saved = null;
-             HTMLAnchorElement.prototype.click = function () { saved = window.blobs.get(this.href) };
-             if (!window.blobs) {
-                 const create = URL.createObjectURL;
-                 window.blobs = new Map();
-                 URL.createObjectURL = (blob) => { const url = create(blob); blobs.set(url, blob); return url };
-             }",
-        );
-        self.lab.find(css).click();
-        self.lab.wait_until("a saved file", || self.lab.eval("return !!saved") == true);
-        self.lab.await_promise("saved.text()", vec![]).as_str().expect("a text").into()
     }
 
     /// Sets the clock to some minutes after a recording, and restores as much of it as the verb asks.

@@ -163,8 +163,7 @@ fn is_above_the_prompt(lab: &LabPage, testid: &str) -> bool {
 }
 
 pub(crate) fn stored_progress(lab: &LabPage) -> String {
-    let text = lab.eval("return localStorage.getItem('etcd-lab.lessons') || ''");
-    text.as_str().expect("a text").to_owned()
+    lab.stored("lessons")
 }
 
 #[test]
@@ -380,9 +379,10 @@ fn one_button_on_a_phone_leads_from_the_bet_through_the_request_to_the_verdict()
 }
 
 #[test]
-fn lessons_work_without_local_storage_and_show_a_warning() {
+fn lessons_work_without_storage_and_show_a_warning() {
     let lab = LabPage::start();
-    let forbid = "Object.defineProperty(window, 'localStorage', {
+    let forbid =
+        "for (const name of ['localStorage', 'indexedDB']) Object.defineProperty(window, name, {
         get() { throw new DOMException('no', 'SecurityError'); },
     });";
     lab.call_cdp("Page.addScriptToEvaluateOnNewDocument", json!({"source": forbid}));

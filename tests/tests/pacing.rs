@@ -47,7 +47,7 @@ fn the_story_needs_only_next_and_leads_to_the_first_lesson() {
         lab.id("story-next").click();
     }
     lab.find("[data-lesson=v1]").wait();
-    let progress = crate::stored::local_storage_item(&lab, "etcd-lab.lessons");
+    let progress = lab.stored("lessons");
     assert!(progress.contains("path kubernetes\n"), "{progress}");
     lab.assert_clean();
 }

@@ -120,7 +120,7 @@ fn moves_survive_undo_a_reload_and_a_visit_to_the_playground_and_fit_in_a_link()
     lab.id("share-link").wait();
     let link = lab.eval("return document.querySelector('[data-testid=share-link]').value");
     let link = link.as_str().unwrap();
-    lab.eval("localStorage.clear()");
+    lab.clear_storage();
     lab.open("?seed=2");
     lab.open(&link[link.find('?').unwrap()..]);
     lab.find("[data-puzzle=figure-8][data-verdict=won]").wait();

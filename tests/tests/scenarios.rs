@@ -110,10 +110,7 @@ fn an_exam_keeps_each_task_and_explains_the_missed_checks() {
         }
         // Move the start into the past, so that the time is up on the next visit.
         lab.open("?seed=1");
-        let key = json!(format!("etcd-lab.exam.{}", exam.id));
-        lab.eval(&format!(
-            r"localStorage[{key}] = localStorage[{key}].replace(/ \d{{13}} -/, ' 1 -')"
-        ));
+        lab.edit_stored(&format!("exam.{}", exam.id), r" \d{13} -", "' 1 -'");
         lab.open(&format!("?exam={}&seed={SEED}", exam.id));
         until_shown(&lab, "dialog[open] [data-testid=exam-result]");
         let score = lab.id("exam-result").attribute("data-score");
@@ -133,7 +130,7 @@ fn an_exam_attempt_stored_by_aee4e1aa_continues_and_keeps_its_points() {
     let lab = LabPage::start();
     let storage = include_str!("../stored/browser-storage/aee4e1aa/exam.json");
     let open_attempt_started_at = |time_ms: &str| {
-        lab.open("?seed=1");
+        lab.clear_storage();
         lab.eval(&format!(
             r"Object.assign(localStorage, {storage}); const key = 'etcd-lab.exam.cka';
               localStorage[key] = localStorage[key].replace(/ \d{{13}} -/, ` ${{{time_ms}}} -`)"

@@ -1,6 +1,7 @@
 //! Tests reloads, links to a moment, session files and the browser's storage.
 
 use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::storage::OBEY_FULL_STORAGE;
 use etcd_lab_tests::user::{choose_file, console_blocks, focus_console};
 use serde_json::json;
 
@@ -188,26 +189,30 @@ fn two_tabs_keep_their_own_sessions_and_full_storage_is_reported_once() {
     assert_eq!(in_other_tab, json!(["", "second"]));
     lab.reload();
     assert_eq!(lab.exec_api("echo $X").1, "first\n");
-    let stored =
-        "return Object.keys(localStorage).filter((key) => key.includes('.session.')).length";
-    assert_eq!(lab.eval(stored), 2);
+    assert_eq!(lab.count_stored(".session."), 2);
 
-    lab.eval(
-        "Storage.prototype.setItem = () => { throw new DOMException('', 'QuotaExceededError'); }",
-    );
+    lab.eval(&format!("{OBEY_FULL_STORAGE}(window); localStorage.full = 1"));
     for _ in 0..3 {
         assert_eq!(lab.exec_api("sleep 0.1").0, 0);
     }
     wait_for_notice(&lab, "full or blocked");
-    assert_eq!(lab.eval(stored), 2);
+    // What could not be written waits in the tab, also over a reload.
+    lab.exec_api("X=unsaved");
+    let is_saved = || {
+        lab.all_stored().iter().any(|it| it.0.contains(".session.") && it.1.contains("X=unsaved"))
+    };
+    assert!(!is_saved());
+    lab.reload();
+    lab.wait_until("the write", is_saved);
+    assert_eq!(lab.count_stored(".session."), 2);
     lab.assert_clean();
 }
 
 /// Whether the page, its storage or its link has the text.
 fn reveals(lab: &LabPage, text: &str) -> bool {
-    let all = "return document.documentElement.outerHTML + JSON.stringify([localStorage, sessionStorage])";
+    let page = lab.eval("return document.documentElement.outerHTML");
     let session = session_format::decode(&share_link(lab)).session;
-    format!("{}{:?}", lab.eval(all), session.expect("a session")).contains(text)
+    format!("{page}{:?}{:?}", lab.all_stored(), session.expect("a session")).contains(text)
 }
 
 /// Types a command, and answers its hidden prompts. Returns its output.
@@ -250,7 +255,7 @@ fn a_hidden_password_of_a_stored_session_gets_a_stand_in_and_still_logs_in() {
     assert!(!reveals(&lab, "hidden-quince"));
     assert_eq!(lab.exec_api("etcdctl --user ann:made-up-tulip user get ann").0, 0);
 
-    lab.eval("localStorage.clear()");
+    lab.clear_storage();
     lab.open(&link[link.find('?').expect("a query")..]);
     wait_for_notice(&lab, "(etcdctl user add root)");
     lab.assert_clean();

@@ -87,7 +87,7 @@ fn a_demonstration_prints_each_step_with_its_outcome() {
     lab.open("?lesson=c3&step=two");
     lab.find("[data-testid=lesson-skip]:enabled").wait();
     assert_eq!(lab.exec_api("echo mine > note").0, 0);
-    let progress = || lab.eval("return localStorage['etcd-lab.lessons']");
+    let progress = || lab.stored("lessons");
     let before = progress();
     lab.id("lesson-slides").dispatch_click();
     lab.id("slide").wait();

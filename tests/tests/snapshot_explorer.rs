@@ -83,11 +83,7 @@ fn a_snapshot_opens_with_its_secrets_masked_and_leaves_the_session_alone() {
     open_snapshot(&lab, &file[..file.len() - 100], "open");
     lab.wait_until("the problem", || page().contains("The file is truncated"));
     assert_eq!(lab.eval("return etcdlab.link()"), link);
-    assert!(
-        !lab.eval("return JSON.stringify([localStorage, sessionStorage])")
-            .to_string()
-            .contains("shop")
-    );
+    assert!(!format!("{:?}", lab.all_stored()).contains("shop"));
     lab.assert_clean();
 }
 

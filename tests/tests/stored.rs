@@ -56,9 +56,7 @@ fn a_saved_progress_file_is_read_whole() {
         lab.wait_until("a lesson", || lab.find("[data-lesson=v1]").count() == 1);
         lab.id("lesson-leave").click();
         choose_file(&lab, "[data-testid=progress-load]", &saved);
-        let is_kept = |line: &str| {
-            local_storage_item(&lab, "etcd-lab.lessons").lines().any(|now| now == line)
-        };
+        let is_kept = |line: &str| lab.stored("lessons").lines().any(|now| now == line);
         // This browser has a position of its own, which takes precedence.
         let lines =
             || saved.lines().filter(|line| !["place", "settled"].contains(&first_word(line)));
@@ -74,7 +72,7 @@ fn old_local_storage_is_restored() {
     for file in stored_files("storage.json") {
         let storage: serde_json::Value =
             serde_json::from_str(&read_text(&file)).expect("an object");
-        lab.open("?seed=1");
+        lab.clear_storage();
         lab.eval(&format!("Object.assign(localStorage, {storage})"));
         // The visit resumes where the last one ended.
         lab.open("");
@@ -85,7 +83,7 @@ fn old_local_storage_is_restored() {
         for switch in ["switch-completion", "switch-teacher"] {
             assert_eq!(lab.find(format!("[data-testid={switch}]:checked")).count(), 0, "{switch}");
         }
-        let settings = local_storage_item(&lab, "etcd-lab.settings");
+        let settings = lab.stored("settings");
         for word in storage["etcd-lab.settings"].as_str().expect("a text").split(' ') {
             assert!(settings.split(' ').any(|other| other == word), "{word} is lost: {settings}");
         }
@@ -94,7 +92,7 @@ fn old_local_storage_is_restored() {
         let line = "return document.querySelector('[data-testid=console-input]').value";
         lab.wait_until("the last line", || lab.eval(line) == json!("etcdctl get second"));
         for name in ["etcd-lab.lessons", "etcd-lab.drills"] {
-            let now = local_storage_item(&lab, name);
+            let now = lab.stored(&name["etcd-lab.".len()..]);
             for line in storage[name].as_str().expect("a text").lines() {
                 assert!(now.lines().any(|other| other == line), "{line} is lost: {now}");
             }
@@ -118,9 +116,9 @@ fn old_links_session_files_and_stored_sessions_open() {
             if source.starts_with('?') {
                 lab.open(source);
             } else if source.ends_with(".json") {
-                lab.open("?seed=98");
+                lab.clear_storage();
                 let storage = read_text(&stored_file_beside(&file, source));
-                lab.eval(&format!("localStorage.clear(); Object.assign(localStorage, {storage})"));
+                lab.eval(&format!("Object.assign(localStorage, {storage})"));
                 lab.open("?seed=99");
                 lab.id("resume").click();
             } else {
@@ -155,11 +153,6 @@ fn puzzles_in_the_storage_format_of_552d11cd_stay_solved_or_continue() {
         lab.find(format!("[data-finished=true] > [data-testid=library-puzzle-{id}]")).wait();
     }
     lab.assert_clean();
-}
-
-pub(crate) fn local_storage_item(lab: &LabPage, name: &str) -> String {
-    let text = lab.eval(&format!("return localStorage.getItem({}) ?? ''", json!(name)));
-    text.as_str().expect("a text").to_owned()
 }
 
 fn first_word(line: &str) -> &str {

@@ -29,6 +29,14 @@ pub(super) enum Action {
     Back,
     /// Goes to the other tab. The first time, it opens one with the same address.
     OtherTab,
+    /// Makes a key and a file with this mark, leaves the activity in one of the [`super::returning::WAYS`],
+    /// and returns to it.
+    Return {
+        way: String,
+        mark: String,
+    },
+    /// Makes the storage refuse all writes, or accept them again.
+    FillStorage(bool),
 }
 
 impl Display for Action {
@@ -45,6 +53,8 @@ impl Display for Action {
             Action::Reload => json!(["reload"]),
             Action::Back => json!(["back"]),
             Action::OtherTab => json!(["other tab"]),
+            Action::Return { way, mark } => json!(["return", way, mark]),
+            Action::FillStorage(is_full) => json!(["fill storage", is_full]),
         };
         write!(f, "{words}")
     }
@@ -73,6 +83,8 @@ impl Action {
             "reload" => Action::Reload,
             "back" => Action::Back,
             "other tab" => Action::OtherTab,
+            "return" => Action::Return { way: text(&words[1]), mark: text(&words[2]) },
+            "fill storage" => Action::FillStorage(words[1] == true),
             _ => panic!("no action: {line}"),
         }
     }

@@ -16,6 +16,8 @@ pub(super) enum FaultKind {
     ViewOutOfReach,
     PrimaryButtons,
     StoredWork,
+    /// An activity has come back without a key, a file or a line.
+    NotContinued,
     Error,
     Stuck,
 }
@@ -26,7 +28,11 @@ pub(super) struct Fault {
     pub(super) text: String,
 }
 
-fn ensure(holds: bool, kind: FaultKind, text: impl FnOnce() -> String) -> Result<(), Fault> {
+pub(super) fn ensure(
+    holds: bool,
+    kind: FaultKind,
+    text: impl FnOnce() -> String,
+) -> Result<(), Fault> {
     if holds { Ok(()) } else { Err(Fault { kind, text: text() }) }
 }
 
@@ -73,7 +79,7 @@ fn marks<'t>(text: &'t str, prefix: &'t str) -> impl Iterator<Item = &'t str> {
     })
 }
 
-fn line_marks(blocks: &[Block]) -> Vec<&str> {
+pub(super) fn line_marks(blocks: &[Block]) -> Vec<&str> {
     blocks.iter().flat_map(|block| marks(&block.lines, "line")).collect()
 }
 
@@ -176,31 +182,31 @@ fn check_stored_work(before: &Sight, action: &Action, after: &Sight) -> Result<(
         move |it: &Sight| marks(&stored(it, prefix), mark).map(String::from).collect()
     };
 
+    // Each of these asks first.
+    if action.uses(&["work-delete"]) {
+        return Ok(());
+    }
     keeps("the steps", &|it| progress(it, "step", 3))?;
     keeps("the quizzes", &|it| progress(it, "quiz", 2))?;
     keeps("the drills", &|it| stored(it, "etcd-lab.drills").lines().map(String::from).collect())?;
-    if !action.uses(&["delete", "discard", "remove", "undo", "question", "again", "exam-start"]) {
+    keeps("the exams", &|it| {
+        let text = stored(it, "etcd-lab.exam.");
+        let attempts = text.lines().filter(|line| line.starts_with("attempt "));
+        attempts.map(|line| Vec::from_iter(line.split(' ').take(5)).join(" ")).collect()
+    })?;
+    keeps("the history", &marks_in("etcd-lab.history", "line"))?;
+    if !action.uses(&["delete", "discard", "remove", "undo", "question", "again"]) {
         keeps("the drafts", &marks_in("etcd-lab.demonstration.", "text"))?;
-        keeps("the exams", &|it| {
-            it.stored.keys().filter(|key| key.starts_with("etcd-lab.exam.")).cloned().collect()
-        })?;
     }
-    // Only the ninth playground pushes out another.
-    let playgrounds = |it: &Sight| {
-        let sessions = it.stored.iter().filter(|(key, _)| key.starts_with("etcd-lab.session."));
-        let is_playground = |text: &&String| {
-            // A playground behind the practice page has that page's address.
-            ["\tseed=", "\tscene=", "\tpractice"]
-                .iter()
-                .any(|it| text.lines().next().is_some_and(|line| line.contains(it)))
+    // The cluster of a drill goes once that is finished.
+    keeps("the sessions", &|it| {
+        let is_work = |(key, text): &(&String, &String)| {
+            key.contains("etcd-lab.session.") && !text.contains("\tdrill=")
         };
-        Vec::from_iter(sessions.map(|(_, text)| text).filter(is_playground).cloned())
-    };
-    if playgrounds(before).len() < 8 {
-        keeps("the playgrounds", &|it| {
-            marks(&playgrounds(it).concat(), "line").map(String::from).collect()
-        })?;
-    }
+        let texts =
+            String::from_iter(it.stored.iter().filter(is_work).map(|(_, text)| text.as_str()));
+        marks(&texts, "line").chain(marks(&texts, "kept")).map(String::from).collect()
+    })?;
 
     // Printing plays a lesson, but not as the learner.
     let work = |it: &Sight| ["step", "bet", "help"].map(|kind| progress(it, kind, usize::MAX));

@@ -1,5 +1,6 @@
 //! Chooses a walk's start, and each next action from what the page shows.
 
+use super::returning::WAYS;
 use primitives::SplitMix64;
 
 use super::action::Action;
@@ -72,6 +73,10 @@ pub(super) fn next(sight: &Sight, number: usize, random: &mut SplitMix64) -> Act
         43..46 => Action::Reload,
         46..48 => Action::Back,
         48..51 => Action::OtherTab,
+        51..56 if sight.has_prompt => {
+            Action::Return { way: pick(&WAYS, random).to_string(), mark: format!("kept{number}x") }
+        }
+        56..58 => Action::FillStorage(!sight.is_storage_full),
         _ if sight.controls.is_empty() => Action::Key("Escape".into()),
         _ => {
             // A learner mostly follows the main button. Otherwise each kind of control is as likely,

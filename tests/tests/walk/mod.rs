@@ -7,6 +7,7 @@
 mod action;
 mod checks;
 mod choose;
+mod returning;
 mod walker;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -73,6 +73,19 @@
     return all('button').filter(isPrimary).map((it) => it.dataset.testid ?? it.textContent);
   }
 
+  // The fallback lets the walk run on a page from before the store, where it must fail.
+  const store = () => Reflect.get(window, 'etcdlabBoot').stores?.shared ?? { keys: () => Object.keys(localStorage), getItem: (/** @type {string} */ key) => localStorage.getItem(key) };
+
+  const isSettled = () => !['setup', 'seek-progress'].some((id) => byId(id)?.checkVisibility()) && !!Reflect.get(window, 'etcdlab')?.state().events;
+
+  /** Whether commands now go into a session that the page promises to keep, and nothing else is going on. */
+  function isInOwnSession() {
+    const isBusy = all('li.block:not(.echo)').some((it) => !it.dataset.code);
+    const others = 'dialog[open], [data-presenting=true], [data-testid=demonstration], [data-testid=exam]:not([data-phase=running]), [data-drill][data-passed=true], .on-copy:not([hidden]), [data-testid=lesson-return], [data-testid=slides-status]';
+    const { held, time_ms: now, end_ms: end } = Reflect.get(window, 'etcdlab').state();
+    return !!findPrompt() && isSettled() && !isBusy && !held && now >= end && !all(others).length && !/story=|logs=|puzzle=|course=/.test(location.search);
+  }
+
   function session() {
     const state = Reflect.get(window, 'etcdlab')?.state();
     return state && `${location.search.replace(/&(step|view|language)=[^&]*/g, '')} ${state.branch} ${state.branches.length}`;
@@ -111,7 +124,8 @@
       isPaused: state.held,
       blocks: all('[data-testid=console-log] li.block:not(.echo)').map((it) => [text(it, '.command > .prompt').split('\n')[0], text(it, '.typed'), text(it, 'pre'), it.dataset.code]),
       failure: text(document.body, '#failure:not([hidden]), [data-testid=fatal]:not([hidden])') + state.violations.join('\n'),
-      stored: Object.fromEntries(Array.from({ length: localStorage.length }, (_, at) => localStorage.key(at) ?? '').map((key) => [key, localStorage.getItem(key)])),
+      isStorageFull: !!localStorage.full,
+      stored: Object.fromEntries(store().keys().map((/** @type {string} */ key) => [key, store().getItem(key)])),
     };
   }
 
@@ -121,6 +135,21 @@
   Object.assign(window, {
     walk: {
       lookAfterFrame,
+      isSettled,
+      isInOwnSession,
+      addressOfActivity: () => (/^\?(lesson|incident|exam|drill)=/.test(location.search) ? location.search.replace(/&step=[^&]*/, '') : null),
+      exec: (/** @type {string} */ line) => Promise.race([
+        Reflect.get(window, 'etcdlab').exec(line).then((/** @type {{ output: string }} */ it) => it.output),
+        new Promise((resolve) => setTimeout(resolve, 30000, null)),
+      ]),
+      async makeRoom() {
+        delete localStorage.full;
+        // A tab tries its failed writes again after one that succeeds.
+        store().setItem?.('etcd-lab.room', String(Math.random()));
+        do await new Promise((resolve) => setTimeout(resolve, 50));
+        while (sessionStorage['etcd-lab.unsaved']);
+        return true;
+      },
       pointOfControl: (/** @type {string} */ name) => pointOf(find(CONTROLS, name)),
       pointOfTerminal: () => findPrompt() && pointOf(byId('terminal-screen')),
       focusPrompt() {

@@ -1,5 +1,6 @@
 //! Performs a walk's actions in the browser, with a real pointer and real keys, and looks at the result.
 
+use etcd_lab_tests::storage::OBEY_FULL_STORAGE;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
@@ -62,7 +63,8 @@ pub(super) struct Sight {
     is_paused: bool,
     pub(super) blocks: Vec<Block>,
     pub(super) failure: String,
-    /// `localStorage`
+    pub(super) is_storage_full: bool,
+    /// What the tab sees of the store.
     pub(super) stored: BTreeMap<String, String>,
 }
 
@@ -97,6 +99,7 @@ impl Sight {
             is_paused: seen["isPaused"] == true,
             blocks: list("blocks").map(block).collect(),
             failure: text(&seen["failure"]),
+            is_storage_full: seen["isStorageFull"] == true,
             stored: serde_json::from_value(seen["stored"].clone()).expect("texts"),
         }
     }
@@ -116,22 +119,24 @@ struct Tab {
 }
 
 pub(super) struct Walker {
-    lab: LabPage,
+    pub(super) lab: LabPage,
     tab: Tab,
     other_tab: Option<Tab>,
     size: [u64; 2],
+    has_filled_storage: bool,
 }
 
 impl Walker {
     pub(super) fn new() -> Walker {
         let lab = LabPage::start();
-        lab.run_in_every_document(EYES);
+        lab.run_in_every_document(&format!("{OBEY_FULL_STORAGE}(window);{EYES}"));
         lab.download_to(&std::env::temp_dir().join("etcd-lab-walk-downloads"));
         Walker {
             tab: Tab { handle: lab.current_tab(), ..Tab::default() },
             lab,
             other_tab: None,
             size: [0; 2],
+            has_filled_storage: false,
         }
     }
 
@@ -141,7 +146,12 @@ impl Walker {
 
     /// Performs an action, and checks its outcome.
     pub(super) fn step(&mut self, action: &Action) -> Result<(), Fault> {
-        let stored = self.tab.sight.stored.clone();
+        if let Action::Return { way, mark } = action {
+            self.leave_and_return(way, mark).map_err(|fault| self.with_picture(fault))?;
+        }
+        // Another tab cannot see what this one could not write before it was opened.
+        let is_apart = *action == Action::OtherTab && self.has_filled_storage;
+        let stored = if is_apart { BTreeMap::new() } else { self.tab.sight.stored.clone() };
         let has_entered = self.perform(action);
         // A tab's storage is as new as the latest look of any tab.
         let before = Sight { stored, ..self.tab.sight.clone() };
@@ -207,7 +217,7 @@ impl Walker {
     }
 
     /// Waits for the page after a navigation, and for its next frame.
-    fn look(&self) -> Sight {
+    pub(super) fn look(&self) -> Sight {
         let script = "walk.lookAfterFrame()";
         let start = Instant::now();
         loop {
@@ -272,6 +282,15 @@ impl Walker {
                 std::thread::sleep(Duration::from_millis(200));
             }
             Action::OtherTab => self.switch_tabs(),
+            Action::Return { .. } => {}
+            Action::FillStorage(is_full) => {
+                self.has_filled_storage = true;
+                lab.eval(if *is_full {
+                    "localStorage.full = 1"
+                } else {
+                    "delete localStorage.full"
+                });
+            }
         }
         false
     }
@@ -312,6 +331,23 @@ impl Walker {
         true
     }
 
+    /// Like closing the browser. Each tab first gets room for its work, as the page has asked.
+    pub(super) fn close_tabs(&mut self) {
+        let own = self.tab.handle.clone();
+        for handle in self.other_tab.take().map(|it| it.handle).into_iter().chain([own]) {
+            self.lab.switch_to_tab(&handle);
+            self.lab.await_promise("walk.makeRoom()", vec![]);
+            self.lab.close_page();
+        }
+        self.has_filled_storage = false;
+    }
+
+    pub(super) fn begin_visit(&mut self, query: &str) {
+        self.lab.open(query);
+        self.lab.call_cdp("Page.resetNavigationHistory", json!({}));
+        self.tab.is_scrolled = false;
+    }
+
     fn switch_tabs(&mut self) {
         let next = match self.other_tab.take() {
             Some(other) => {
@@ -321,7 +357,7 @@ impl Walker {
             None => {
                 let query = self.lab.eval("return location.search + location.hash");
                 self.lab.open_tab();
-                self.lab.run_in_every_document(EYES);
+                self.lab.run_in_every_document(&format!("{OBEY_FULL_STORAGE}(window);{EYES}"));
                 self.lab.open(query.as_str().expect("a query"));
                 self.lab.call_cdp("Page.resetNavigationHistory", json!({}));
                 Tab { handle: self.lab.current_tab(), ..Tab::default() }

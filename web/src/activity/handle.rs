@@ -38,6 +38,8 @@ pub(crate) enum Message {
 #[derive(Clone)]
 pub(crate) enum PageRequest {
     Open(Link),
+    /// Opens the stored session with this key.
+    OpenStored(String),
     OpenSection(Section),
     /// Opens a section, with the reason why one of its activities could not be loaded.
     Report(Section, String),

@@ -20,6 +20,9 @@ pub(crate) fn update(
     };
     let State { workbench: state, activity } = state;
     let mut page = Update { state, own: &mut (), env, effects: &mut effects };
+    if !matches!(event, ActivityEvent::Session(_)) {
+        learner::clock::follow_date(&mut page);
+    }
 
     match activity {
         Activity::Lesson(own) if is_help => lesson::update::count_explanation(&mut page.with(own)),

@@ -157,6 +157,11 @@ impl State {
         !matches!(self.activity, Activity::Story(_)) && !self.is_showing_solution()
     }
 
+    /// The cluster of a finished drill is not work.
+    pub(crate) fn is_spent(&self) -> bool {
+        self.drill().is_some_and(|it| it.is_over())
+    }
+
     pub(crate) fn is_exam(&self) -> bool {
         self.lesson().is_some_and(|it| it.category() == draw::library::Category::Exams)
     }
@@ -283,7 +288,7 @@ mod tests {
     use crate::activity::workbench::settings::Settings;
     use crate::activity::workbench::terminal::TerminalEvent;
     use crate::session::HOST;
-    use crate::terminal::line_editor::History;
+
     use crate::views::Tab;
     use frame::Frame;
     use frame::{CommandEnd, MemberView, Role, Status};
@@ -431,7 +436,7 @@ mod tests {
         {
             let mut state = State::new(crate::session::params::parse(search));
             let settings = Settings { completion: remembered, ..Settings::default() };
-            state.reduce(PageEvent::SettingsLoaded(settings, History::default()));
+            state.reduce(PageEvent::Settings(settings));
             assert_eq!(state.is_completion_enabled(), on, "{search} {remembered}");
         }
     }

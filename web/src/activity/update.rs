@@ -11,7 +11,10 @@ use super::link::Link;
 use super::workbench::library::Resource;
 use super::workbench::page::PageEvent;
 use super::workbench::{Event, Workbench};
-use crate::browser::language::fill;
+use crate::session::params::Params;
+use crate::session::stored::{self, Summary};
+use session_format::Session;
+
 use crate::browser::storage::Stores;
 use crate::session::branches::Recording;
 use crate::session::branches::SeekTarget;
@@ -47,15 +50,19 @@ pub(crate) enum Effect {
     Start(Start),
     /// The same for a recorded session. `None` is the one for which the activity was opened.
     Replay(Option<Recording>),
+    /// The same for the stored session with this key.
+    Continue(String),
     /// Sets up the next cluster out of sight.
     Prepare(Start),
     /// Opens the recording of an activity.
-    OpenRecording(Link, session_format::Session),
+    OpenRecording(Link, Session),
     /// Ends the session, and returns to the one before it. A recording that is still waiting for
     /// its activity opens as a playground.
     GoBack,
     /// Ends the sessions of the activities that these links continue.
     End(Vec<Link>),
+    /// Ends the sessions that were stored under these keys.
+    EndStored(Vec<String>),
     /// Ends the session, and shows a section.
     LeaveFor(Section),
     /// From now on, the entered lines wait for the next session.
@@ -74,8 +81,9 @@ pub(crate) enum Effect {
     Fetch(String, Rc<dyn Fn(Result<Vec<u8>, String>) -> ActivityEvent>),
     /// Sends the event if the user agrees.
     Confirm(String, ActivityEvent),
-    /// Asks the browser to keep the stored data.
-    Persist,
+    /// Lets the store delete the uploads of a deleted session, whose text this is.
+    ReleaseUploads(String),
+    StoreUpload(String, bytes::Bytes),
 
     UpdateUrl,
     /// Keeps the current URL in the browser's history.
@@ -173,6 +181,27 @@ impl<A> Update<'_, A> {
         Rc::make_mut(&mut self.state.page.learner)
     }
 
+    /// The undamaged sessions of the shown one's owner whose links `is_wanted` accepts, newest first.
+    pub(crate) fn stored_sessions(
+        &self,
+        is_wanted: impl Fn(&Params) -> bool,
+    ) -> impl Iterator<Item = (Summary, Session)> {
+        let stores = self.env.stores.clone();
+        let all = stored::summaries(&stores, &self.state.session.claim.owner).into_iter();
+        all.filter(move |it| is_wanted(&it.params()))
+            .filter_map(move |it| Some((it.clone(), it.session(&stores)?)))
+    }
+
+    /// Gives the session to the attempt at an assignment, or to the visitor. A recording that belongs to
+    /// another attempt is dropped.
+    pub(crate) fn set_owner(&mut self, is_assigned: bool) {
+        let active = self.learner().classroom.active.as_ref().filter(|_| is_assigned);
+        let owner = active.map(|it| format!("{} ", it.key())).unwrap_or_default();
+        let session = &mut self.state.session;
+        session.is_opening &= ["", &owner].contains(&&*session.claim.owner);
+        Rc::make_mut(&mut session.claim).owner = owner.into();
+    }
+
     pub(crate) fn open(&mut self, link: Link) {
         self.push(Effect::Request(PageRequest::Open(link)));
     }
@@ -189,17 +218,6 @@ impl<A> Update<'_, A> {
 
     pub(crate) fn show_notice(&mut self, text: String) {
         self.state.reduce(PageEvent::Notice(text));
-    }
-
-    /// Reports that graded work could only be stored in this tab.
-    pub(crate) fn warn_about_work_in_tab(&mut self) {
-        if !std::mem::replace(&mut self.state.page.has_work_warning, true) {
-            self.show_notice(fill(
-                "The browser's storage is full or blocked, so only this tab has your latest work. Keep \
-                 it open until you have your result.",
-                &[],
-            ));
-        }
     }
 
     /// Opens an explanation in place of the diagram.
@@ -244,20 +262,5 @@ impl<A> Update<'_, A> {
         if !self.state.session.is_in_the_past() {
             self.send(ToLab::Input { call: self.next_call(), input: SessionInput::StepPassed });
         }
-    }
-
-    /// Stores progress. If only this tab can keep it, the user is told once.
-    pub(crate) fn store(&mut self, key: &str, text: &str) {
-        if !self.env.stores.write(key, text) {
-            self.report_full_storage();
-        }
-    }
-
-    pub(crate) fn report_full_storage(&mut self) {
-        self.state.reduce(PageEvent::StorageFull(fill(
-            "The browser's storage is full or blocked, so only this tab has your latest \
-                 progress. You can save it to a file under Lessons.",
-            &[],
-        )));
     }
 }

@@ -84,6 +84,7 @@ pub(crate) enum LazyComponent {
     WelcomeReview,
     FetchAhead,
     Words,
+    Work,
 }
 
 /// Props are built from the state here, to keep that code out of the first module.
@@ -234,7 +235,8 @@ LazyComponent::Pager => state
                 />
             }
         }
-        LazyComponent::Title => crate::place::title::render_title(state),
+        LazyComponent::Work => crate::place::work::render_dialogs(&page, state),
+LazyComponent::Title => crate::place::title::render_title(state),
         LazyComponent::NextLesson => html! {
             <NextLesson {page} library={&state.page.library} learner={&state.page.learner} />
         },

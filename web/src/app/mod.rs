@@ -36,15 +36,12 @@ fn start() {
     let params =
         crate::session::params::Params { is_attached, ..crate::session::params::parse(&search) };
 
-    let remembered = (
-        crate::activity::workbench::settings::Settings::load(),
-        crate::activity::workbench::settings::load_history(),
-    );
+    let settings = crate::activity::workbench::settings::Settings::load();
     let controller = crate::app::controller::Controller::new(
-        params.with_profile(remembered.0.profile),
+        params.with_profile(settings.profile),
         lazy::LOADER,
     );
-    controller.dispatch(PageEvent::SettingsLoaded(remembered.0, remembered.1));
+    controller.dispatch(PageEvent::Settings(settings));
     let learner = Learner::load(
         &Stores::of_browser(),
         crate::activity::workbench::settings::detect_retention(),

@@ -73,6 +73,27 @@ pub(crate) fn read_text_file(
     });
 }
 
+/// Like [`read_text_file`], for the file that was chosen in an input. The same can then be chosen again.
+pub(crate) fn read_chosen_file(
+    event: &web_sys::Event,
+    bytes_max: usize,
+    callback: impl Fn(Result<String, String>) + Clone + 'static,
+) {
+    let Some(input) = event.target().and_then(|it| it.dyn_into::<web_sys::HtmlInputElement>().ok())
+    else {
+        return;
+    };
+    match input.files().and_then(|files| files.get(0)) {
+        Some(file) if file.size() > bytes_max as f64 => {
+            let limit = draw::wording::format_bytes(bytes_max as u64);
+            callback(Err(fill("it is larger than {0}", &[&limit])));
+        }
+        Some(file) => read_text_file(&file, callback),
+        None => {}
+    }
+    input.set_value("");
+}
+
 /// Passes the `detail` of each such event that the page's scripts dispatch on the window.
 pub(crate) fn listen_on_window(
     event: &'static str,

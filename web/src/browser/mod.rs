@@ -7,7 +7,6 @@ pub(crate) mod language;
 pub(crate) mod promise;
 pub(crate) mod site;
 pub(crate) mod storage;
-pub(crate) mod stored;
 
 pub(crate) fn now_ms() -> u64 {
     js_sys::Date::now() as u64

@@ -9,3 +9,4 @@ pub(crate) mod presenting;
 pub(crate) mod slides;
 pub(crate) mod teacher_tools;
 pub(crate) mod title;
+pub(crate) mod work;

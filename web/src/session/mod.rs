@@ -15,6 +15,7 @@ pub(crate) mod replay;
 pub(crate) mod section;
 pub(crate) mod stable_frame;
 pub(crate) mod state;
+pub(crate) mod stored;
 pub(crate) mod timeline;
 pub(crate) mod why_button;
 

@@ -3,6 +3,7 @@
 use super::branches::{Branches, PendingSeek, SeekTarget};
 use super::diagram::DiagramState;
 use super::params::Params;
+use super::stored::Claim;
 use super::timeline::Timeline;
 use crate::widgets::ByIdentity;
 use draw::registry::causes::Command;
@@ -16,6 +17,7 @@ pub(crate) struct SessionState {
     /// The label of the button whose command has not been recorded yet.
     pub(crate) pressed_label: Option<Rc<str>>,
     pub(crate) params: Rc<Params>,
+    pub(crate) claim: Rc<Claim>,
     pub(crate) frame: Rc<Frame>,
     /// False until the first frame.
     pub(crate) started: bool,
@@ -100,6 +102,7 @@ impl SessionState {
         let frame = Rc::new(frame);
         SessionState {
             pressed_label: None,
+            claim: Rc::default(),
             diagram: DiagramState::new(&frame),
             frame,
             branches: Rc::new(Branches::new(&params.options)),

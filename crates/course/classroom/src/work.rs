@@ -144,6 +144,36 @@ impl Work {
         }
     }
 
+    /// Adds another tab's copy of the work. This one's name and answers take precedence.
+    pub fn merge(&mut self, other: Work) {
+        if self.name.is_empty() {
+            self.name = other.name;
+        }
+        self.started_ms = self.started_ms.into_iter().chain(other.started_ms).min();
+        self.ended_ms = self.ended_ms.or(other.ended_ms);
+        for theirs in other.steps {
+            let step = self.step_mut(theirs.item, &theirs.id);
+            let both = [step.outcome, theirs.outcome];
+            step.outcome =
+                Outcome::ALL.into_iter().find(|it| both.contains(it)).unwrap_or(step.outcome);
+            step.has_seen_help |= theirs.has_seen_help;
+        }
+        for (item, theirs) in other.quizzes {
+            match self.quizzes.iter_mut().find(|it| it.0 == item) {
+                Some((_, ours)) => {
+                    ours.iter_mut().zip(theirs).for_each(|(ours, theirs)| *ours = ours.or(theirs))
+                }
+                None => self.quizzes.push((item, theirs)),
+            }
+        }
+        for (item, theirs) in other.details.answers {
+            if !self.details.answers.iter().any(|(of, it)| *of == item && it.asked == theirs.asked)
+            {
+                self.details.answers.push((item, theirs));
+            }
+        }
+    }
+
     pub fn answers(&self, item: usize) -> Vec<Answer> {
         self.details.answers.iter().filter(|(of, _)| *of == item).map(|it| it.1.clone()).collect()
     }

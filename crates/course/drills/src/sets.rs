@@ -29,6 +29,24 @@ pub enum Focus<'p> {
     Level(usize),
 }
 
+impl Focus<'_> {
+    /// A name without spaces, under which a set is stored.
+    pub fn name(self) -> String {
+        match self {
+            Focus::Today => "today".into(),
+            Focus::Api { is_v2 } => if is_v2 { "v2" } else { "v3" }.into(),
+            Focus::Translation => "translation".into(),
+            Focus::Kubernetes => "kubernetes".into(),
+            Focus::Command(command) => format!(
+                "{}-{}",
+                Focus::Api { is_v2: command.is_v2 }.name(),
+                command.name.replace(' ', "-")
+            ),
+            Focus::Level(index) => format!("level-{index}"),
+        }
+    }
+}
+
 impl Pattern {
     fn main_command(&self) -> Option<Command<'_>> {
         self.practised_commands().next()

@@ -81,21 +81,21 @@ impl Attempt {
         self.tasks.iter_mut().find(|task| task.id == id)
     }
 
-    /// Combines two copies of `base` by task. A task that both have changed keeps the better result.
-    /// If they are different attempts, the one started later wins. Two that were started without
-    /// knowledge of each other, and are still running, become one with this one's clock.
+    /// Combines two copies by task, each of which keeps the better result. If they are different attempts,
+    /// the one started later wins. Two that are still running become one with the earlier clock.
     #[must_use]
-    pub fn merged_with(mut self, other: Attempt, base: &Attempt) -> Attempt {
-        let are_twins = base.started_ms.is_none() && self.is_running() && other.is_running();
+    pub fn merged_with(mut self, other: Attempt) -> Attempt {
+        let are_twins = self.is_running() && other.is_running();
         if self.started_ms != other.started_ms && !are_twins {
             return if self.started_ms > other.started_ms { self } else { other };
         }
+        self.started_ms = self.started_ms.min(other.started_ms);
         self.ended_ms = self.ended_ms.into_iter().chain(other.ended_ms).min();
         self.open_task = other.open_task;
-        for theirs in other.tasks.into_iter().filter(|task| base.task(&task.id) != Some(task)) {
+        let worth = |task: &TaskAttempt| (task.points(), task.session.is_some());
+        for theirs in other.tasks {
             match self.task_mut(&theirs.id) {
-                Some(ours) if base.task(&ours.id) == Some(ours) => *ours = theirs,
-                Some(ours) if theirs.points() >= ours.points() => *ours = theirs,
+                Some(ours) if worth(&theirs) >= worth(ours) => *ours = theirs,
                 Some(_) => {}
                 None => self.tasks.push(theirs),
             }
@@ -267,13 +267,13 @@ mod tests {
         solve(&mut one, "a");
         solve(&mut other, "b");
         other.task_mut("a").unwrap().is_flagged = true;
-        let merged = one.clone().merged_with(other.clone(), &base);
+        let merged = one.clone().merged_with(other.clone());
         assert_eq!(merged.score(), 100);
         let mut reset = merged.clone();
         reset.task_mut("a").unwrap().reset();
-        assert_eq!(merged.clone().merged_with(reset, &merged).score(), 40);
+        assert_eq!(merged.clone().merged_with(reset).score(), 100, "earned points only grow");
         other.started_ms = Some(5);
-        assert_eq!(one.merged_with(other, &base).score(), 40);
+        assert_eq!(one.merged_with(other).score(), 40);
     }
 
     #[test]

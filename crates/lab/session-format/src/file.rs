@@ -81,3 +81,11 @@ fn decode_with(text: &str, time_max_us: Micros, lookup: UploadLookup) -> DecodeO
         None => read(text, Some(DecodeProblem::Truncated), time_max_us, lookup),
     }
 }
+
+/// The total size of the uploads that a stored text only refers to.
+pub fn referenced_bytes(text: &str) -> u64 {
+    let keys = text
+        .lines()
+        .filter_map(|line| line.strip_prefix("upload\t")?.split('\t').nth(1)?.strip_prefix('@'));
+    keys.filter_map(|key| key.split('-').nth(2)?.parse::<u64>().ok()).sum()
+}

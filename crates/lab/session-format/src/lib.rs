@@ -17,6 +17,9 @@ pub mod stand_ins;
 mod uploads;
 mod write;
 
+pub use read::unescape;
+pub use write::escape;
+
 use primitives::Micros;
 use session_input::{Moment, SessionInput, SessionLog};
 

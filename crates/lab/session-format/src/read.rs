@@ -294,7 +294,8 @@ fn parse_number<T: FromStr>(text: &str) -> Result<T, DecodeProblem> {
     text.parse().map_err(|_| DecodeProblem::Altered)
 }
 
-pub(crate) fn unescape(field: &str) -> String {
+/// The reverse of [`crate::escape`].
+pub fn unescape(field: &str) -> String {
     let mut text = String::with_capacity(field.len());
     let mut characters = field.chars();
     while let Some(character) = characters.next() {

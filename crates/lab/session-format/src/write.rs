@@ -63,15 +63,7 @@ pub(crate) fn write(session: &Session, uploads: UploadPolicy) -> Writer<'_> {
 impl<'a> Writer<'a> {
     fn write_fields(&mut self, fields: &[&dyn Display]) {
         for field in fields {
-            for character in field.to_string().chars() {
-                match character {
-                    '\\' => self.text.push_str("\\\\"),
-                    '\t' => self.text.push_str("\\t"),
-                    '\n' => self.text.push_str("\\n"),
-                    '\r' => self.text.push_str("\\r"),
-                    other => self.text.push(other),
-                }
-            }
+            self.text += &escape(&field.to_string());
             self.text.push('\t');
         }
     }
@@ -185,4 +177,9 @@ fn upload_key(index: usize, time_us: u64, content: &[u8]) -> String {
 
 fn format_result(result: Option<&LineResult>) -> String {
     result.map_or_else(String::new, |it| format!("{}:{:x}", it.code, it.output_hash))
+}
+
+/// A text as one field of a line.
+pub fn escape(text: &str) -> String {
+    text.replace('\\', "\\\\").replace('\t', "\\t").replace('\n', "\\n").replace('\r', "\\r")
 }

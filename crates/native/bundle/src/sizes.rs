@@ -31,9 +31,10 @@ const VISIT_GZIP_KB: [(&str, &[&str], usize); 6] = [
 ];
 
 /// The files needed for first paint.
-const FIRST_PAINT: [&str; 8] = [
+const FIRST_PAINT: [&str; 9] = [
     INDEX,
     "boot.js",
+    "store.js",
     "downloads.js",
     "files.js",
     "translated.js",

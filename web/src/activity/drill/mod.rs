@@ -41,6 +41,7 @@ pub(crate) struct DrillState {
     pub(crate) tries: u32,
     /// The outcome has been recorded.
     is_recorded: bool,
+    is_skipped: bool,
     /// A command has failed.
     has_mistake: bool,
     /// The last command was a mistake, unless it passes the drill.
@@ -91,6 +92,10 @@ impl DrillState {
             || self.shows_hint
             || self.was_tipped
             || (self.is_lookup && self.has_looked)
+    }
+
+    pub(crate) fn is_over(&self) -> bool {
+        self.is_skipped || self.phase == Phase::Passed
     }
 
     /// Whether an unanswered look-up is shown.

@@ -8,6 +8,7 @@ use crate::activity::learner::drill_set::DrillSet;
 use crate::activity::learner::{Learner, LearnerEvent};
 use crate::activity::workbench::library::{self, Library};
 use crate::browser::site::has_content;
+use crate::browser::storage::Stores;
 use crate::session::section::Section;
 
 use crate::browser::dom::restore_lost_focus;
@@ -116,7 +117,11 @@ impl<'p> Practice<'p> {
             let set =
                 learner.drills.knowledge(library.patterns(), today()).choose_set(focus(&name));
             let ids = set.into_iter().map(|it| it.id.clone()).collect();
-            page.send(LearnerEvent::BeginSet(DrillSet::new(ids, random_seed(), false)));
+            page.send(LearnerEvent::BeginSet(DrillSet::new(
+                &focus(&name).name(),
+                ids,
+                random_seed(),
+            )));
         })
     }
 
@@ -124,6 +129,11 @@ impl<'p> Practice<'p> {
         let set = self.knowledge.choose_set(Focus::Today);
         let minutes: u32 = set.iter().map(|it| u32::from(it.minutes)).sum();
         let has_practised = self.learner.drills.days().contains(&today());
+        let unfinished =
+            DrillSet::unfinished(&Stores::of_browser(), &DrillSet::key(&Focus::Today.name()));
+        let label = unfinished.map(|it| {
+            fill("Continue your set: drill {0} of {1}", &[&(it.at + 1), &it.drills.len()])
+        });
         let text = texts(if has_practised {
             "Another set, {0} minutes"
         } else {
@@ -131,7 +141,7 @@ impl<'p> Practice<'p> {
         });
         html! {
             <button class="primary" data-testid="drill-next" onclick={self.set_callback("", |_| Focus::Today)}>
-                { fill(text, &[&minutes]) }
+                { label.unwrap_or_else(|| fill(text, &[&minutes])) }
             </button>
         }
     }

@@ -15,6 +15,7 @@ use crate::activity::workbench::library::{self, downloaded};
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::language::fill;
 use crate::session::HOST;
+use crate::session::params::Params;
 use crate::session::section::Section;
 use crate::views::Tab;
 use drills::{Pattern, View, handle_request};
@@ -22,7 +23,8 @@ use frame::session::{Moment, RecordedInput, SessionInput};
 use frame::{Action, Drill, DrillQuery, Speed, StepEvaluation, ToLab};
 use std::rc::Rc;
 
-/// In the tab's storage: the drill that had help or a mistake last, and which.
+/// In the tab's storage: the drill that had help or a mistake last, and which. With a drill's id and
+/// seed, the same in the store, until that drill is over.
 const HELP_KEY: &str = "etcd-lab.drill-help";
 /// The topic whose drills are about commands that fail.
 const TROUBLESHOOTING: &str = "troubleshooting";
@@ -74,6 +76,7 @@ fn update(update: &mut DrillUpdate<'_>, event: DrillEvent) {
             record_outcome(update, Outcome::Failed);
         }
         DrillEvent::Skip => {
+            update.drill_mut().is_skipped = true;
             record_outcome(update, Outcome::Failed);
             go_on(update);
         }
@@ -81,8 +84,11 @@ fn update(update: &mut DrillUpdate<'_>, event: DrillEvent) {
         DrillEvent::Look => count_look(update),
         DrillEvent::Next => go_on(update),
         DrillEvent::Finish | DrillEvent::Leave => {
-            update.env.stores.remove_own(SET_KEY);
+            update.env.stores.tab.remove(SET_KEY);
             let is_finished = matches!(event, DrillEvent::Finish);
+            if let Some(set) = update.drill().set.as_ref().filter(|_| is_finished) {
+                set.abandon(&update.env.stores);
+            }
             update.push(if is_finished {
                 Effect::LeaveFor(Section::Commands)
             } else {
@@ -231,7 +237,7 @@ fn go_on(update: &mut DrillUpdate<'_>) {
     match set.link() {
         Some(link) => update.open(link),
         None if set.is_review => {
-            update.env.stores.remove_own(SET_KEY);
+            update.env.stores.tab.remove(SET_KEY);
             update.push(Effect::LeaveFor(Section::Lessons));
         }
         None => {
@@ -245,9 +251,8 @@ fn go_on(update: &mut DrillUpdate<'_>) {
 fn find_set(update: &DrillUpdate<'_>, release: &str) -> Option<DrillSet> {
     let link = &update.drill().link;
     let id = link.id.clone().filter(|_| link.is_in_set)?;
-    let stored = DrillSet::load(&update.env.stores);
-    stored.filter(|set| set.upcoming(0) == Some((id.clone(), link.seed))).or_else(|| {
-        let mut set = DrillSet::new(vec![id], link.seed, false);
+    DrillSet::find(&update.env.stores, &id, link.seed).or_else(|| {
+        let mut set = DrillSet::new("", vec![id], link.seed);
         set.release = release.into();
         set.store(&update.env.stores);
         Some(set)
@@ -301,7 +306,15 @@ fn choose(update: &mut DrillUpdate<'_>) {
     // Without its drill, the recorded cluster still opens, and otherwise an empty one.
     update.push(match (is_recorded, update.drill().drill.as_deref()) {
         (true, _) => Effect::Replay(None),
-        (false, Some(drill)) => Effect::Start(cluster_for(update, drill)),
+        (false, Some(drill)) => {
+            let is_its =
+                |it: &Params| it.drill.as_ref() == Some(&drill.id) && it.options.seed == drill.seed;
+            let stored = update.stored_sessions(is_its).next();
+            stored.map_or_else(
+                || Effect::Start(cluster_for(update, drill)),
+                |(summary, _)| Effect::Continue(summary.key),
+            )
+        }
         (false, None) => Effect::Start(Start::default()),
     });
     update.push(Effect::FocusConsole);
@@ -415,11 +428,10 @@ fn apply_evaluation(update: &mut DrillUpdate<'_>, evaluation: &StepEvaluation) {
 
 /// Records the outcome of the first attempt. A retry does not replace it.
 fn record_outcome(update: &mut DrillUpdate<'_>, outcome: Outcome) {
-    let Some(drill) = update.drill().drill.clone().filter(|_| !update.drill().is_recorded) else {
-        return;
-    };
-    add_drill_result(update, &drill.id, outcome);
+    let first = update.drill().drill.clone().filter(|_| !update.drill().is_recorded);
     save_help(update, |drill| drill.is_recorded = true);
+    let Some(drill) = first else { return };
+    add_drill_result(update, &drill.id, outcome);
 
     if let Some(mut set) = update.drill().set.clone() {
         set.drills.get_mut(set.at).into_iter().for_each(|it| it.1 = Some(outcome));
@@ -430,6 +442,10 @@ fn record_outcome(update: &mut DrillUpdate<'_>, outcome: Outcome) {
 
 fn help_name(state: &DrillState) -> String {
     state.drill.as_ref().map(|it| format!("{} {}\n", it.id, it.seed)).unwrap_or_default()
+}
+
+fn help_key(state: &DrillState) -> String {
+    format!("{HELP_KEY}.{}", help_name(state).trim_end())
 }
 
 fn help_flags(drill: &mut DrillState) -> [&mut bool; 7] {
@@ -450,11 +466,20 @@ fn save_help(update: &mut DrillUpdate<'_>, change: impl FnOnce(&mut DrillState))
     change(drill);
     let flags = help_flags(drill).map(|flag| if *flag { '1' } else { '0' });
     let text = help_name(drill) + &String::from_iter(flags);
-    update.env.stores.write_own(HELP_KEY, &text);
+    update.env.stores.tab.write(HELP_KEY, &text);
+    if update.drill().is_over() {
+        update.env.stores.remove(&help_key(update.drill()));
+    } else {
+        update.env.stores.write(&help_key(update.drill()), &text);
+    }
 }
 
 fn restore_help(update: &mut DrillUpdate<'_>) {
-    let stored = update.env.stores.read_own(HELP_KEY).unwrap_or_default();
+    let stores = &update.env.stores;
+    let stored = stores
+        .read(&help_key(update.drill()))
+        .or_else(|| stores.tab.read(HELP_KEY))
+        .unwrap_or_default();
     let drill = update.drill_mut();
     let flags = stored.strip_prefix(&help_name(drill)).unwrap_or_default();
     for (flag, stored) in help_flags(drill).into_iter().zip(flags.chars()) {

@@ -3,6 +3,7 @@
 use crate::activity::handle::ActivityHandle;
 use crate::activity::learner::LearnerEvent;
 use crate::activity::learner::drill_set::DrillSet;
+use crate::activity::learner::drill_set::REVIEW;
 use crate::activity::learner::review::Review;
 use crate::browser::language::fill;
 use crate::browser::random_seed;
@@ -15,7 +16,7 @@ pub(crate) fn render_review_button(
 ) -> Html {
     let Review { ids, minutes, .. } = review.clone();
     let onclick = page.on_click(move |page| {
-        page.send(LearnerEvent::BeginSet(DrillSet::new(ids.clone(), random_seed(), true)));
+        page.send(LearnerEvent::BeginSet(DrillSet::new(REVIEW, ids.clone(), random_seed())));
     });
     html! { <button data-testid={testid} {onclick}>{ fill("Review, {0} min", &[&minutes]) }</button> }
 }

@@ -11,7 +11,7 @@ use crate::activity::link::Link;
 use crate::activity::update::Update;
 use crate::browser::storage::Stores;
 use crate::widgets::ByIdentity;
-use classroom::{Answer, Assignment, Item, Outcome, Work};
+use classroom::{Answer, Assignment, Item, Outcome, Submission, Work};
 use practice::{Attempt, Exam, Reference};
 use std::rc::Rc;
 
@@ -23,11 +23,20 @@ pub(crate) const INCIDENT_STEP: &str = "resolve";
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct ClassroomState {
     pub(crate) active: Option<ByIdentity<ActiveAssignment>>,
+    /// The work was handed in on this page, or its file has been shown, so it may be changed.
+    pub(crate) is_unlocked: bool,
+    /// The result has yet to be saved as a file.
+    pub(crate) owes_file: bool,
     /// The [`Item::name`] of each item that must be done without help.
     pub(crate) unaided: Rc<[String]>,
 }
 
 impl ClassroomState {
+    /// A result that was found by its name can be read, but not overwritten.
+    pub(crate) fn may_change_work(&self) -> bool {
+        self.is_unlocked || self.active.as_ref().is_some_and(|it| !it.has_result())
+    }
+
     /// The name under which hints and bets are stored. Each learner of an assignment has their own.
     pub(crate) fn attempt_key(&self, name: &str, is_assigned: bool) -> String {
         match self.active.as_ref().filter(|_| is_assigned) {
@@ -103,18 +112,46 @@ impl ActiveAssignment {
     ) -> ActiveAssignment {
         let key = learner_key(assignment);
         if let Some(learner) = stores.tab.read(&key).and_then(|text| text.parse().ok()) {
-            return ActiveAssignment::load(stores, assignment, learner);
+            let own = ActiveAssignment::load(stores, assignment, learner);
+            if !own.is_locked(stores) {
+                return own;
+            }
         }
         // Older versions did not record which tab the learner used.
         let is_other_tab = was_left || stores.shared.read(&key).is_some();
         let mut all = ActiveAssignment::load_all(stores, assignment);
         let count = all.len();
-        let latest = all.pop().filter(|it| !(is_other_tab && it.has_result()));
+        let latest =
+            all.pop().filter(|it| !(it.is_locked(stores) || is_other_tab && it.has_result()));
         latest.unwrap_or_else(|| ActiveAssignment::load(stores, assignment, count))
     }
 
     pub(crate) fn has_result(&self) -> bool {
         self.work.ended_ms.is_some() && !self.work.name.trim().is_empty()
+    }
+
+    /// It was handed in and saved, and only that file or its code opens it again.
+    fn is_locked(&self, stores: &Stores) -> bool {
+        self.work.ended_ms.is_some() && stores.read(&self.lock_key()).is_some()
+    }
+
+    pub(super) fn lock_key(&self) -> String {
+        format!("{}.locked", self.key())
+    }
+
+    /// The number of the learner whose result a text holds.
+    pub(crate) fn find_by_result(&self, stores: &Stores, text: &str) -> Option<usize> {
+        let results = Vec::from_iter(Submission::read_all(text.as_bytes()).into_iter().flatten());
+        let is_theirs = |it: &ActiveAssignment| {
+            let own = (&it.assignment, it.work.name.trim(), it.work.started_ms.map(|ms| ms / 1000));
+            results
+                .iter()
+                .any(|result| (&result.assignment, &*result.name, Some(result.started_s)) == own)
+        };
+        ActiveAssignment::load_all(stores, &self.assignment)
+            .into_iter()
+            .rfind(is_theirs)
+            .map(|it| it.learner)
     }
 
     /// Whether another learner has begun the assignment on this computer.
@@ -123,10 +160,12 @@ impl ActiveAssignment {
             || ActiveAssignment::load_all(&Stores::of_browser(), &self.assignment).len() > 1
     }
 
-    /// The number of the latest other learner with this name.
+    /// The number of the latest other learner with this name whose work is not locked.
     pub(crate) fn find_learner(&self, stores: &Stores, name: &str) -> Option<usize> {
         let is_theirs = |it: &ActiveAssignment| {
-            it.learner != self.learner && it.work.name.trim().eq_ignore_ascii_case(name.trim())
+            it.learner != self.learner
+                && !it.is_locked(stores)
+                && it.work.name.trim().eq_ignore_ascii_case(name.trim())
         };
         ActiveAssignment::load_all(stores, &self.assignment)
             .into_iter()
@@ -143,10 +182,9 @@ impl ActiveAssignment {
         format!("{}.exam", self.key())
     }
 
-    /// Returns whether the work outlives the tab.
-    pub(crate) fn store(&self, stores: &Stores) -> bool {
+    fn store(&self, stores: &Stores) {
         stores.shared.write(&learner_key(&self.assignment), "");
-        stores.write(&self.key(), &self.work.to_text())
+        stores.write(&self.key(), &self.work.to_text());
     }
 
     /// The index of the item that a lesson id names. Another seed is not the assigned item.
@@ -198,8 +236,14 @@ pub(crate) enum AssignmentEvent {
     StartAsNewLearner,
     /// Continues the work of the learner with this number.
     ContinueAs(usize),
+    /// The same for one who has shown their result.
+    Unlock(usize),
     Name(String),
+    /// The name is complete.
+    Named,
     HandIn,
+    /// The learner has the result's file or code.
+    Saved,
     Reopen,
 }
 
@@ -217,9 +261,14 @@ pub(crate) fn change_work<A>(update: &mut Update<'_, A>, change: impl FnOnce(&mu
     let Some(active) = &update.learner().classroom.active else { return };
     // Another tab may have changed the work.
     let mut active = ActiveAssignment::load(&update.env.stores, &active.assignment, active.learner);
+    let before = active.work.clone();
     change(&mut active.work);
-    if !active.store(&update.env.stores) {
-        update.warn_about_work_in_tab();
+    if active.work != before {
+        active.store(&update.env.stores);
+    }
+    if before.ended_ms.is_none() && active.work.ended_ms.is_some() {
+        let classroom = &mut update.learner_mut().classroom;
+        (classroom.is_unlocked, classroom.owes_file) = (true, active.has_result());
     }
     set_active(update, Some(active));
 }

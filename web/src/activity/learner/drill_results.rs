@@ -5,11 +5,9 @@ use drills::Attempt;
 use drills::{Knowledge, Pattern};
 use frame::{DrillOutcome, DrillResult};
 use frame::{DrillPreferences, DrillQuery};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) const RESULTS_KEY: &str = "etcd-lab.drills";
-/// The maximum number of stored results. At ten drills a day, they outlast the longest interval.
-const RESULTS_MAX: usize = 2_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Outcome {
@@ -44,17 +42,12 @@ impl Outcome {
 pub(crate) struct Results(Vec<(u32, String, Outcome)>);
 
 impl Results {
-    /// The stored results. If this tab has a copy of its own, the longer list counts.
     pub(crate) fn load(stores: &Stores) -> Results {
-        let parse = |text: Option<String>| Results::parse(&text.unwrap_or_default());
-        let shared = parse(stores.shared.read(RESULTS_KEY));
-        let own = parse(stores.read_own(RESULTS_KEY));
-        if own.0.len() >= shared.0.len() { own } else { shared }
+        Results::parse(&stores.read(RESULTS_KEY).unwrap_or_default())
     }
 
     pub(crate) fn add(&mut self, day: u32, drill: &str, outcome: Outcome) {
         self.0.push((day, drill.into(), outcome));
-        self.0.drain(..self.0.len().saturating_sub(RESULTS_MAX));
     }
 
     /// The days with a result.
@@ -125,7 +118,7 @@ impl Results {
     }
 
     /// Parses the output of [`Results::to_text`], skipping invalid lines.
-    fn parse(text: &str) -> Results {
+    pub(crate) fn parse(text: &str) -> Results {
         let mut results = Results::default();
         for line in text.lines() {
             results.read_line(line);
@@ -143,15 +136,18 @@ impl Results {
     }
 
     /// Adds the results from another browser. Those that both have count once.
-    pub(crate) fn import(&mut self, mut other: Results) {
-        for known in &self.0 {
-            if let Some(at) = other.0.iter().position(|it| it == known) {
-                other.0.remove(at);
+    pub(crate) fn import(&mut self, other: Results) {
+        let mut known = BTreeMap::<_, usize>::new();
+        for (day, drill, outcome) in &self.0 {
+            *known.entry((*day, drill.clone(), outcome.sign())).or_default() += 1;
+        }
+        for (day, drill, outcome) in other.0 {
+            match known.get_mut(&(day, drill.clone(), outcome.sign())) {
+                Some(count @ 1..) => *count -= 1,
+                _ => self.0.push((day, drill, outcome)),
             }
         }
-        self.0.append(&mut other.0);
         self.0.sort_by_key(|(day, ..)| *day);
-        self.0.drain(..self.0.len().saturating_sub(RESULTS_MAX));
     }
 }
 
@@ -160,12 +156,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn results_round_trip_and_are_bounded() {
+    fn results_round_trip_without_a_limit() {
         let mut results = Results::default();
-        for number in 0..RESULTS_MAX as u32 + 10 {
+        for number in 0..5_000 {
             results.add(number, &format!("d-{number}"), SIGNS[number as usize % 4].0);
         }
-        assert_eq!(results.0.len(), RESULTS_MAX);
+        assert_eq!(results.0.len(), 5_000);
         assert_eq!(Results::parse(&results.to_text()), results);
         let odd = Results::parse("x c put\n7 z put\n8\n\n9 h del\n");
         assert_eq!(odd.0, [(9, "del".into(), Outcome::Hinted)]);

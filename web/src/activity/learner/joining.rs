@@ -42,7 +42,27 @@ pub(crate) fn update(update: &mut Update<'_, ()>, event: AssignmentEvent) {
             update,
             Some(ActiveAssignment::load(stores, &active.assignment, learner)),
         ),
+        (AssignmentEvent::Unlock(learner), Some(active)) => {
+            switch_learner(
+                update,
+                Some(ActiveAssignment::load(stores, &active.assignment, learner)),
+            );
+            update.learner_mut().classroom.is_unlocked = true;
+        }
+        (AssignmentEvent::Name(_) | AssignmentEvent::Named | AssignmentEvent::Reopen, _)
+            if !update.learner().classroom.may_change_work() => {}
+        (AssignmentEvent::Named, Some(active)) => {
+            update.learner_mut().classroom.owes_file = active.has_result()
+        }
+        (AssignmentEvent::Saved, Some(active)) => {
+            if update.learner().classroom.is_unlocked {
+                stores.write(&active.lock_key(), "");
+            }
+            update.learner_mut().classroom.owes_file = false;
+        }
         (AssignmentEvent::Name(name), _) => {
+            // A result without a name is nobody's yet.
+            update.learner_mut().classroom.is_unlocked = true;
             change_work(update, |work| work.name = name.chars().take(NAME_CHARS_MAX).collect())
         }
         (AssignmentEvent::HandIn, Some(active)) => {
@@ -71,5 +91,6 @@ fn switch_learner(update: &mut Update<'_, ()>, next: Option<ActiveAssignment>) {
     if update.learner().has_assigned_attempt() {
         update.learner_mut().exam = Default::default();
     }
+    update.learner_mut().classroom = Default::default();
     set_active(update, next);
 }

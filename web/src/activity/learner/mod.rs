@@ -2,6 +2,7 @@
 //! of an assignment. Pure.
 
 pub(crate) mod assignment;
+pub(crate) mod clock;
 pub(crate) mod drill_results;
 pub(crate) mod drill_set;
 pub(crate) mod exam_store;
@@ -10,14 +11,19 @@ pub(crate) mod next;
 pub(crate) mod progress;
 pub(crate) mod progress_file;
 pub(crate) mod review;
+pub(crate) mod rivals;
+pub(crate) mod work;
 
 use super::handle::PageRequest;
 use super::link::{DrillLink, Link};
 use super::update::Update;
 use super::update::{Effect, Environment};
 use super::workbench::library;
+use super::workbench::page::{Dialog, PageEvent};
 use crate::browser::storage::Stores;
+use crate::session::params::Params;
 use crate::session::section::Section;
+use crate::session::stored::{self, Summary};
 use crate::widgets::ByIdentity;
 use assignment::ClassroomState;
 use drill_results::{Outcome, RESULTS_KEY, Results};
@@ -37,6 +43,8 @@ pub(crate) struct Learner {
     pub(crate) drills: Results,
     /// The set of drills that has just ended, for its summary.
     pub(crate) finished_set: Option<DrillSet>,
+    /// Changes whenever stored work may have, so that its lists are drawn again.
+    pub(crate) revision: u32,
 }
 
 /// What lasts from one task of an exam to the next. Comparing by identity keeps that code out of the
@@ -45,6 +53,8 @@ pub(crate) struct Learner {
 pub(crate) struct Candidate {
     /// The stored attempt at the exam that was shown last.
     pub(crate) attempt: Option<ByIdentity<Attempt>>,
+    /// The attempt of [`Dialog::PastResult`].
+    pub(crate) past: Option<ByIdentity<Attempt>>,
     /// The lesson id of the task that was reset last, and its work before that.
     pub(crate) before_reset: Option<ByIdentity<(String, TaskAttempt)>>,
     /// The recording that was replayed last, until its replay has been observed.
@@ -58,12 +68,18 @@ pub(crate) struct Candidate {
 pub(crate) enum LearnerEvent {
     /// Reads what only the second module can: the set that has just ended, and a running exam.
     Restore,
+    /// Another tab has stored something.
+    CatchUp,
+    /// A second has passed on the clock of an exam or an assignment.
+    Tick,
     ChoosePath(String),
     DismissWelcome,
     /// Opens the next lesson, or all lessons if none is left.
     Continue,
     /// These open an activity with new details.
     BeginExam(String),
+    /// These continue a stored session, if there is one.
+    BeginIncident(String),
     BeginDrill(String),
     BeginSeries(Option<String>),
     BeginSet(DrillSet),
@@ -71,6 +87,12 @@ pub(crate) enum LearnerEvent {
     Solved(&'static str, StepOutcome),
     /// The text of a progress file.
     Import(String),
+    /// Opens an attempt, or its result if it has been graded.
+    OpenAttempt(Rc<Attempt>),
+    /// Starts the exam with this id and seed again, and keeps its result.
+    Retake(String, u64),
+    Rename(String, String),
+    Delete(Rc<work::Item>),
 }
 
 impl Learner {
@@ -82,7 +104,7 @@ impl Learner {
     /// Drops the summary of a finished set.
     pub(crate) fn forget_finished_set(&mut self, stores: &Stores) {
         if self.finished_set.take().is_some() {
-            stores.remove_own(SET_KEY);
+            stores.tab.remove(SET_KEY);
         }
     }
 }
@@ -91,24 +113,38 @@ pub(crate) fn update(update: &mut Update<'_, ()>, event: LearnerEvent) {
     let Environment { stores, seed, now_ms, .. } = update.env;
     match event {
         LearnerEvent::Restore => {
+            catch_up(update);
             let is_practising = update.state.page.library.section == Some(Section::Commands);
             let running = exam_store::latest(stores, &|it| !it.is_over(*now_ms));
             let learner = update.learner_mut();
             learner.finished_set =
                 DrillSet::load(stores).filter(|it| is_practising && it.is_finished());
             learner.exam.attempt = running.map(|it| ByIdentity(Rc::new(it)));
-            load_patterns(update);
         }
+        LearnerEvent::CatchUp => catch_up(update),
+        LearnerEvent::Tick => clock::note_time(stores, *now_ms),
         LearnerEvent::ChoosePath(id) => save_progress(update, |it| it.path = Some(id)),
         LearnerEvent::DismissWelcome => save_progress(update, |it| it.is_welcome_dismissed = true),
         LearnerEvent::Continue => continue_learning(update),
         LearnerEvent::BeginExam(id) => update.open(Link::exam(id, practice::drawing_seed(*seed))),
-        LearnerEvent::BeginDrill(id) => update.open(Link::drill(Some(id), *seed)),
+        LearnerEvent::BeginIncident(id) => {
+            let stored = stored_seed(stores, |it| {
+                it.lesson
+                    .as_ref()
+                    .is_some_and(|it| it.lesson.starts_with(&format!("incident.{id}.")))
+            });
+            update.open(Link::incident(id, stored.unwrap_or(*seed)));
+        }
+        LearnerEvent::BeginDrill(id) => {
+            let stored = stored_seed(stores, |it| it.drill.as_ref() == Some(&id) && !it.is_in_set);
+            update.open(Link::drill(Some(id), stored.unwrap_or(*seed)));
+        }
         LearnerEvent::BeginSeries(topic) => {
             update.open(Link::Drill(DrillLink { topic, seed: *seed, ..DrillLink::default() }))
         }
         LearnerEvent::BeginSet(mut set) => {
             set.release.clone_from(&update.state.page.drill_release);
+            let set = set.or_unfinished(stores);
             if let Some(link) = set.link() {
                 set.store(stores);
                 update.learner_mut().finished_set = None;
@@ -119,7 +155,53 @@ pub(crate) fn update(update: &mut Update<'_, ()>, event: LearnerEvent) {
             save_progress(update, |it| it.complete_step(&puzzle_name(id), PUZZLE_STEP, outcome))
         }
         LearnerEvent::Import(text) => progress_file::import(update, &text),
+        LearnerEvent::OpenAttempt(attempt) => {
+            let is_graded =
+                attempt.ended_ms.is_some() && attempt.tasks.iter().all(|it| !it.is_settling);
+            if is_graded || !exam_store::is_current(stores, &attempt) {
+                update.learner_mut().exam.past = Some(ByIdentity(attempt));
+                update.push(Effect::Request(PageRequest::Load(library::CATALOGUE)));
+                update.state.reduce(PageEvent::Open(Dialog::PastResult));
+            } else {
+                update.open(Link::exam(attempt.exam.clone(), attempt.seed));
+            }
+        }
+        LearnerEvent::Retake(id, seed) => {
+            exam_store::retake(stores, &id, seed);
+            update.push(Effect::End(vec![Link::exam(id.clone(), seed)]));
+            update.open(Link::exam(id, seed));
+        }
+        LearnerEvent::Rename(key, name) => {
+            work::rename(stores, &key, &name);
+            catch_up(update);
+        }
+        LearnerEvent::Delete(item) => {
+            work::delete(update, &item);
+            catch_up(update);
+        }
     }
+}
+
+/// The seed of the newest stored session whose link `is_wanted` accepts.
+fn stored_seed(stores: &Stores, is_wanted: impl Fn(&Params) -> bool) -> Option<u64> {
+    stored::summaries(stores, "")
+        .iter()
+        .map(Summary::params)
+        .find(is_wanted)
+        .map(|it| it.options.seed)
+}
+
+/// Reads the stored work again, after merging what tabs have written at the same time.
+fn catch_up(update: &mut Update<'_, ()>) {
+    let stores = &update.env.stores;
+    rivals::merge_all(stores);
+    let learner = update.learner_mut();
+    learner.progress = Progress::load(stores).unwrap_or_default();
+    (learner.drills, learner.revision) = (Results::load(stores), learner.revision + 1);
+    if learner.classroom.active.is_some() {
+        assignment::change_work(update, |_| {});
+    }
+    load_patterns(update);
 }
 
 fn continue_learning(update: &mut Update<'_, ()>) {
@@ -145,7 +227,7 @@ pub(crate) fn add_drill_result<A>(update: &mut Update<'_, A>, id: &str, outcome:
     // Another tab may have stored results meanwhile.
     let mut results = Results::load(&update.env.stores);
     results.add(update.env.today, id, outcome);
-    update.store(RESULTS_KEY, &results.to_text());
+    update.env.stores.write(RESULTS_KEY, &results.to_text());
     update.learner_mut().drills = results;
     load_patterns(update);
 }
@@ -185,5 +267,5 @@ pub(crate) fn save_progress<A>(update: &mut Update<'_, A>, change: impl FnOnce(&
     change(progress);
 
     let text = progress.to_text();
-    update.store(PROGRESS_KEY, &text);
+    update.env.stores.write(PROGRESS_KEY, &text);
 }

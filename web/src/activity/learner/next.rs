@@ -1,9 +1,14 @@
 //! Which lesson comes next. Every button and mark that names one asks here. Pure.
 
 use super::Learner;
+use super::drill_set::DrillSet;
 use crate::activity::learner::progress::Progress;
+use crate::activity::link::Link;
 use crate::activity::workbench::library::Library;
 use crate::activity::workbench::page::PageState;
+use crate::browser::storage::Stores;
+use crate::session::params::LessonLink;
+use crate::session::stored::{self, Summary};
 use draw::library::{Contents, Path, is_demonstration};
 use frame::{Chapter, LessonCard, LessonIndex};
 
@@ -98,6 +103,43 @@ impl<'c> Course<'c> {
         !self.progress.is_finished(card)
             && current.is_none_or(|current| current.id != card.id)
             && is_demonstration(card) == current.is_some_and(is_demonstration)
+    }
+}
+
+pub(crate) enum LastActivity {
+    Link(Link),
+    /// With the key of its session.
+    Playground(String),
+}
+
+impl super::Learner {
+    /// What the front page continues.
+    pub(crate) fn last_activity(&self, stores: &Stores) -> Option<LastActivity> {
+        let of_session = |summary: Summary| match Link::from_params(&summary.params()) {
+            Link::Playground => {
+                summary.session(stores).map(|_| LastActivity::Playground(summary.key))
+            }
+            link => Some(LastActivity::Link(link)),
+        };
+        let marked = stores.read(stored::LAST_KEY).and_then(|key| {
+            match DrillSet::unfinished(stores, &key) {
+                Some(set) => {
+                    set.store(stores);
+                    set.link().map(LastActivity::Link)
+                }
+                None => of_session(stored::read(stores, &key)?.0),
+            }
+        });
+        let place = || {
+            let (lesson, step) = self.progress.last_position.clone()?;
+            Some(LastActivity::Link(Link::Lesson(LessonLink {
+                lesson,
+                step: (step == "end").then_some(step),
+            })))
+        };
+        marked
+            .or_else(place)
+            .or_else(|| of_session(stored::summaries(stores, "").into_iter().next()?))
     }
 }
 

@@ -66,13 +66,8 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    /// The stored progress, with what only this tab could store.
     pub(crate) fn load(stores: &Stores) -> Option<Progress> {
-        let parse = |text: Option<String>| Progress::parse(&text?);
-        let shared = parse(stores.shared.read(PROGRESS_KEY));
-        let Some(mut own) = parse(stores.read_own(PROGRESS_KEY)) else { return shared };
-        shared.into_iter().for_each(|shared| own.merge(shared));
-        Some(own)
+        Progress::parse(&stores.read(PROGRESS_KEY)?)
     }
 
     pub(crate) fn attempt(&self, key: &str, step: &str) -> Attempt {

@@ -17,11 +17,15 @@ use crate::activity::workbench::library::{self, Library, Resource, downloaded};
 use crate::activity::workbench::page::{Dialog, PageEvent, PageState};
 use crate::browser::language::fill;
 use crate::browser::storage::Stores;
+use crate::session::params::LessonLink;
 use crate::session::params::is_scenario;
+use crate::session::stored::{self, Summary};
 use crate::widgets::ByIdentity;
 use draw::library::is_demonstration;
+use frame::session::SessionInput;
 use frame::{Lesson, LessonCard, Scene};
 use practice::{Guidance, Reference, Scenario};
+use session_format::Session;
 use std::rc::Rc;
 
 pub(crate) type Loaded = (Lesson, Vec<Guidance>);
@@ -164,11 +168,13 @@ pub(super) fn on_loaded(update: &mut LessonUpdate<'_>, (lesson, guidance): Loade
     learning.exam.task = TaskRef::find(&lesson.id, &library).map(|it| ByIdentity(Rc::new(it)));
 
     let named = learning.link.step.clone().filter(|id| !id.is_empty());
+    let is_assigned = learning.assigned_item().is_some();
+    update.set_owner(is_assigned);
     let target = named.as_deref().map(|id| step_index(&lesson, id));
     if update.state.session.is_opening {
         update.learning_mut().begin_run(target.flatten().unwrap_or(0), true, &learner);
         update.push(Effect::Replay(None));
-    } else if !exam::update::replay_task(update) {
+    } else if !exam::update::continue_task(update) && !continue_stored(update, named.as_deref()) {
         if target == Some(None) {
             update.show_notice(missing_step_notice(&named.unwrap_or_default()));
         }
@@ -177,11 +183,63 @@ pub(super) fn on_loaded(update: &mut LessonUpdate<'_>, (lesson, guidance): Loade
     }
 }
 
+/// Continues the learner's newest session of the lesson, or the newest at a named step. Returns false
+/// if there is none. A presentation starts at its beginning.
+fn continue_stored(update: &mut LessonUpdate<'_>, step: Option<&str>) -> bool {
+    let learning = Rc::clone(update.own);
+    let is_start = step.is_none() && update.state.page.is_presenting;
+    let Some(lesson) =
+        learning.lesson.as_ref().filter(|_| !is_start && learning.exam.task.is_none())
+    else {
+        return false;
+    };
+    let is_its = |link: &LessonLink| {
+        link.lesson == lesson.id && (step.is_none() || link.step.as_deref() == step)
+    };
+    let stored = update.stored_sessions(|it| it.lesson.as_ref().is_some_and(is_its)).next();
+    let Some((summary, session)) = stored else { return false };
+
+    let inputs = &session.branches[session.current].log.inputs;
+    let steps = Vec::from_iter(inputs.iter().filter_map(|it| match &it.what {
+        SessionInput::StepBegins { id } => Some(step_index(lesson, id)),
+        _ => None,
+    }));
+    if steps.contains(&None) {
+        open_as_playground(update, summary, &session);
+    } else {
+        let learner = Rc::clone(&update.state.page.learner);
+        update.learning_mut().begin_run(
+            steps.last().copied().flatten().unwrap_or(0),
+            true,
+            &learner,
+        );
+        update.push(Effect::Continue(summary.key));
+    }
+    true
+}
+
+/// From now on the session is a playground, so that the lesson can be started again.
+fn open_as_playground(update: &mut LessonUpdate<'_>, summary: Summary, session: &Session) {
+    let stores = &update.env.stores;
+    let summary =
+        Summary { query: format!("seed={}", session.branches[0].log.options.seed), ..summary };
+    if let Some((_, text)) = stored::read(stores, &summary.key) {
+        stores.write(&summary.key, &summary.to_value(&text));
+    }
+    update.push(Effect::Request(PageRequest::OpenStored(summary.key)));
+    update.show_notice(fill(
+        "An update has changed this lesson's steps, so your cluster opens as a playground.",
+        &[],
+    ));
+}
+
 /// Starts a new cluster, and goes to a step.
 pub(super) fn start(update: &mut LessonUpdate<'_>, target: usize) {
     let Some(lesson) = update.learning().lesson.clone() else { return };
     let learner = Rc::clone(&update.state.page.learner);
     update.learning_mut().begin_run(target, false, &learner);
+    // Until the learner has typed, the front page goes by the place in the progress.
+    update.env.stores.remove(stored::LAST_KEY);
 
     // A timed lesson must begin just like the scene in which it was recorded.
     let script = Some(lesson.start.join("\n")).filter(|_| timed::is_timed(&lesson));
@@ -244,10 +302,18 @@ pub(super) fn leave(update: &mut LessonUpdate<'_>) {
 }
 
 impl LessonState {
-    /// The first step without an outcome. A finished lesson starts again, unless it is assigned.
+    /// The step that was open last, or else the first without an outcome.
+    /// A finished lesson starts again, unless it is assigned.
     fn first_open_step(&self, learner: &Learner) -> Option<usize> {
         let steps = &self.lesson.as_ref().filter(|it| !is_scenario(&it.id))?.steps;
         let open = steps.iter().position(|step| self.step_outcome(&step.id, learner).is_none());
+        let place = learner.progress.last_position.as_ref().filter(|it| {
+            it.0 == self.link.lesson
+                && open.is_some()
+                && self.assigned_item().is_none()
+                && !self.is_demonstration
+        });
+        let open = place.and_then(|(_, id)| steps.iter().position(|it| it.id == *id)).or(open);
         open.or(self.assigned_item().map(|_| steps.len()))
     }
 

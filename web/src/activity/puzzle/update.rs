@@ -15,6 +15,7 @@ use crate::activity::update::{Effect, Update};
 use crate::activity::workbench::library::{self, downloaded};
 use crate::browser::language::fill;
 use crate::session::branches::Recording;
+use crate::session::params::Params;
 use crate::session::params::WHITEBOARD;
 use crate::session::section::Section;
 use crate::widgets::ByIdentity;
@@ -22,12 +23,13 @@ use classroom::{Answer, Item, Outcome, QuestionRef, is_question_id};
 use frame::board::whiteboard::Logs;
 use frame::board::{Puzzle, PuzzleText, Verdict};
 use frame::session::SessionLog;
-use session_format::{Session, link};
+use session_format::Session;
 use std::rc::Rc;
 
 /// The options of a whiteboard's question that asks whether a goal can be reached.
 const YES: u8 = 0;
 pub(crate) const NO: u8 = 1;
+const CLASSIC_PREFIX: &str = "logs-classic-";
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct PuzzleState {
@@ -45,7 +47,7 @@ impl PuzzleState {
 
     /// Whether it is the whiteboard or a classic demonstration.
     pub(crate) fn is_teachers(&self) -> bool {
-        self.id == WHITEBOARD || self.id.starts_with("logs-classic-")
+        self.id == WHITEBOARD || self.id.starts_with(CLASSIC_PREFIX)
     }
 }
 
@@ -103,7 +105,7 @@ impl Learner {
         if self.allows_puzzle_help(id) { hints.into() } else { 0 }
     }
 
-    /// The key under which a tab keeps an unfinished attempt, for a return from another puzzle.
+    /// The key under which a tab of an earlier version has kept the moves.
     pub(crate) fn moves_key(&self, id: &str) -> String {
         format!("etcd-lab.{}", self.puzzle_key(id))
     }
@@ -154,13 +156,24 @@ fn abandon(update: &mut PuzzleUpdate<'_>, text: String) {
 
 fn on_loaded(update: &mut PuzzleUpdate<'_>, puzzle: Rc<Puzzle>) {
     update.own.puzzle = Some(ByIdentity(Rc::clone(&puzzle)));
+    if update.state.session.is_waiting {
+        update.set_owner(update.learner().assigned_puzzle(&puzzle.id).is_some());
+    }
     if update.state.session.is_opening {
         update.push(Effect::Replay(None));
     } else if update.state.session.is_waiting {
-        let kept = update.env.stores.read_own(&update.learner().moves_key(&puzzle.id));
+        let start = puzzle.start();
+        let is_its = |it: &Params| {
+            it.puzzle.as_ref() == Some(&puzzle.id) && !puzzle.id.starts_with(CLASSIC_PREFIX)
+        };
+        let is_genuine = |it: &(_, Session)| it.1.branches[0].log.inputs.starts_with(&start.inputs);
+        let stored = update.stored_sessions(is_its).find(is_genuine);
+        if let Some((summary, _)) = stored {
+            return update.push(Effect::Continue(summary.key));
+        }
+        let kept = update.env.stores.tab.read(&update.learner().moves_key(&puzzle.id));
         let log =
             kept.and_then(|it| session_format::decode(&it).session).map(|it| it.log_until_moment());
-        let start = puzzle.start();
         replay(update, log.filter(|it| it.inputs.starts_with(&start.inputs)).unwrap_or(start));
     }
 }
@@ -222,7 +235,7 @@ fn on_moved(update: &mut PuzzleUpdate<'_>, puzzle: &Puzzle) {
     let Some(verdict) = verdict.filter(|_| is_genuine) else { return };
     let is_won = matches!(verdict, Verdict::Won(_));
     let before = update.own.was_won.replace(is_won);
-    let moves_key = update.learner().moves_key(&puzzle.id);
+
     match (before, is_won) {
         (None, false) => start_assignment_clock(update),
         // The user has opened a finished solution.
@@ -232,12 +245,6 @@ fn on_moved(update: &mut PuzzleUpdate<'_>, puzzle: &Puzzle) {
         }
         (Some(false), true) => record_win(update, &puzzle.id),
         _ => {}
-    }
-    if is_won {
-        update.env.stores.remove_own(&moves_key);
-    } else {
-        let session = Session::from_log(String::new(), update.state.session.log_until_now());
-        update.env.stores.write_own(&moves_key, &link::encode(&session));
     }
 }
 

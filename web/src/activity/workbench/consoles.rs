@@ -109,6 +109,11 @@ impl Workbench {
         }
     }
 
+    pub(crate) fn show_panes(&mut self, hosts: [&str; 2]) {
+        hosts.into_iter().for_each(|host| self.switch_console(host));
+        self.terminal.consoles.panes = Some(hosts.map(|host| self.console_name(host)));
+    }
+
     /// A closed pane stays in the document until the next render, and can still get the focus. That
     /// must not bring its console back.
     pub(crate) fn activate_pane(&mut self, host: &Rc<str>) {

@@ -36,8 +36,7 @@ pub(crate) struct PageState {
     pub(crate) is_presenting: bool,
     /// The user has been told that the storage is full or blocked.
     pub(crate) has_storage_warning: bool,
-    /// And that graded work is affected.
-    pub(crate) has_work_warning: bool,
+
     pub(crate) dialog: Dialog,
     /// The id of the whiteboard's question that the teacher has last chosen to assign.
     pub(crate) question: Option<String>,
@@ -71,6 +70,9 @@ pub(crate) enum Dialog {
     Share,
     Slides,
     ExamResult,
+    /// The result of an attempt that need not be the shown one.
+    PastResult,
+    Work,
     Assignment,
     Linearizability,
 }
@@ -78,8 +80,6 @@ pub(crate) enum Dialog {
 /// A change of [`PageState`].
 #[derive(Clone, Debug)]
 pub(crate) enum PageEvent {
-    /// The settings and history saved by earlier visits.
-    SettingsLoaded(Settings, History),
     Settings(Settings),
     CheatSheet(CheatSheetState),
     Library(Library),
@@ -96,8 +96,8 @@ pub(crate) enum PageEvent {
     EditDemonstration(bool),
     Dismiss(usize),
     Notice(String),
-    /// A notice about full or blocked storage. Only the first is shown.
-    StorageFull(String),
+    /// The store could not write. The user is told once.
+    StorageFull,
     ReducedMotion(bool),
     Idle(bool),
     WindowResized((i32, i32)),
@@ -131,10 +131,6 @@ impl PageState {
 
     pub(crate) fn reduce(&mut self, event: PageEvent) {
         match event {
-            PageEvent::SettingsLoaded(settings, history) => {
-                self.settings = settings;
-                self.history = Rc::new(history);
-            }
             PageEvent::Settings(settings) => self.settings = settings,
             PageEvent::CheatSheet(cheats) => self.cheat_sheet = Rc::new(cheats),
             PageEvent::Library(library) => self.library = Rc::new(library),
@@ -164,9 +160,11 @@ impl PageState {
             PageEvent::Dismiss(_) => {}
             PageEvent::Notice(text) if self.notices.contains(&text) => {}
             PageEvent::Notice(text) => Rc::make_mut(&mut self.notices).push(text),
-            PageEvent::StorageFull(text) => {
+            PageEvent::StorageFull => {
                 if !std::mem::replace(&mut self.has_storage_warning, true) {
-                    self.reduce(PageEvent::Notice(text));
+                    self.reduce(PageEvent::Notice(crate::browser::language::fill(
+"The browser's storage is full or blocked, so only this tab has your latest work. Save it \
+                         to a file, or make room, under Your work in the menu.", &[])));
                 }
             }
             PageEvent::ReducedMotion(on) => self.reduced_motion = on,

@@ -1,19 +1,16 @@
-//! Settings saved between visits: two switches, the etcd release, the view, the pane sizes, the
-//! size of the terminal's font and the command history.
+//! Settings saved between visits: two switches, the etcd release, the view, the pane sizes and the
+//! size of the terminal's font.
 //!
 //! If storage is missing, full or blocked, they apply to this visit only.
 
 use crate::activity::learner::StorageRetention;
 use crate::browser::storage::Stores;
-use crate::browser::stored::write_making_room;
-use crate::terminal::line_editor::History;
+
 use crate::terminal::view::TEXT_SIZES;
 use frame::PROFILES;
-use js_sys::{Function, Reflect};
+use js_sys::Reflect;
 
 const SETTINGS_KEY: &str = "etcd-lab.settings";
-const HISTORY_KEY: &str = "etcd-lab.history";
-const PROBE_KEY: &str = "etcd-lab.probe";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Settings {
@@ -127,20 +124,14 @@ impl Settings {
     }
 
     pub(crate) fn load() -> Settings {
-        read(SETTINGS_KEY).map_or_else(Settings::default, |text| Settings::parse(&text))
+        Stores::of_browser()
+            .read(SETTINGS_KEY)
+            .map_or_else(Settings::default, |text| Settings::parse(&text))
     }
 
     pub(crate) fn save(self) {
-        write(SETTINGS_KEY, &self.to_text());
+        Stores::of_browser().write(SETTINGS_KEY, &self.to_text());
     }
-}
-
-pub(crate) fn load_history() -> History {
-    read(HISTORY_KEY).map_or_else(History::default, |text| History::from_storage(&text))
-}
-
-pub(crate) fn save_history(history: &History) {
-    write(HISTORY_KEY, &history.to_storage());
 }
 
 /// Safari deletes script-written storage after seven days of use without a visit.
@@ -152,34 +143,13 @@ fn is_safari() -> bool {
 
 /// Detects whether stored data survives until the next visit.
 pub(crate) fn detect_retention() -> StorageRetention {
-    let storage = Stores::of_browser().shared;
-    let is_writable = storage.write(PROBE_KEY, "1");
-    storage.remove(PROBE_KEY);
-    if !is_writable {
+    if crate::browser::storage::is_blocked() {
         StorageRetention::Unavailable
     } else if is_safari() {
         StorageRetention::SevenDays
     } else {
         StorageRetention::Permanent
     }
-}
-
-/// Asks Safari to keep the stored data. Other browsers keep it anyway, and Firefox would prompt.
-pub(crate) fn request_persistence() -> Option<()> {
-    let navigator = web_sys::window().filter(|_| is_safari())?.navigator();
-    let manager = Reflect::get(&navigator, &"storage".into()).ok()?;
-    let persist: Function = Reflect::get(&manager, &"persist".into()).ok()?.into();
-    crate::browser::promise::mark_handled(&persist.call0(&manager).ok()?.into());
-    Some(())
-}
-
-pub(crate) fn read(name: &str) -> Option<String> {
-    Stores::of_browser().shared.read(name)
-}
-
-/// If storage is full the write is lost, which is not worth reporting.
-pub(crate) fn write(name: &str, text: &str) {
-    write_making_room(&*Stores::of_browser().shared, name, text);
 }
 
 #[cfg(test)]

@@ -2,18 +2,22 @@
 
 use super::Controller;
 use super::new_cluster::start_named_playground;
+use super::second_module::with_second_module;
 use super::switch::{is_shown, leave, open};
+use crate::activity::learner::next::LastActivity;
 use crate::activity::link::Link;
 use crate::activity::workbench::page::Dialog;
 use crate::activity::workbench::page::PageEvent;
 use crate::app::share::linked_fragment;
+use crate::app::share::save::load_resumable;
 use crate::app::share::save::offer_last_session;
+use crate::app::share::{Source, open_session};
 use crate::browser::site::page_address;
 use crate::browser::storage::Stores;
 use crate::session::links::with_lessons;
-use crate::session::params::LessonLink;
 use crate::session::params::{self, Params};
 use crate::session::section::Section;
+use crate::session::stored::{LAST_KEY, SESSION_PREFIX};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
 
@@ -89,19 +93,43 @@ pub(crate) fn follow_address(controller: &Rc<Controller>) {
     }
 }
 
-/// Opens what the address of a new page names. The front page leads to the lesson that was open last.
+/// Opens what the address of a new page names. The front page continues the last activity.
 pub(crate) fn open_first_address(controller: &Rc<Controller>) {
-    let params = (*controller.state().session.params).clone();
-    let place = controller.state().page.learner.progress.last_position.clone();
-    let link = match place.filter(|_| params.is_front_page) {
-        _ if params.is_attached => Link::Playground,
-        Some((lesson, step)) => Link::Lesson(LessonLink { lesson, step: Some(step) }),
-        None => Link::from_params(&params),
+    let params = Rc::clone(&controller.state().session.params);
+    let has_place = controller.state().page.learner.progress.last_position.is_some();
+    let has_work = || {
+        Stores::of_browser()
+            .keys()
+            .iter()
+            .any(|key| key == LAST_KEY || key.starts_with(SESSION_PREFIX))
     };
+    if params.is_front_page && !params.is_attached && (has_place || has_work()) {
+        with_second_module(controller, |controller, code| (code.continue_last)(controller));
+    } else {
+        open_named(controller);
+    }
+}
+
+pub(super) fn continue_last(controller: &Rc<Controller>) {
+    let last = controller.state().page.learner.last_activity(&Stores::of_browser());
+    match last {
+        Some(LastActivity::Link(link)) => open(controller, link),
+        Some(LastActivity::Playground(key)) => {
+            drop(load_resumable(&key).map(|it| open_session(controller, Source::Stored(it), true)))
+        }
+        None => open_named(controller),
+    }
+}
+
+/// Opens what the address of a new page names, and for the front page a new playground.
+pub(crate) fn open_named(controller: &Rc<Controller>) {
+    let params = (*controller.state().session.params).clone();
+    let link = if params.is_attached { Link::Playground } else { Link::from_params(&params) };
     if link != Link::Playground {
         return open(controller, link);
     }
 
+    controller.switcher.has_shown_playground.set(params.section.is_none());
     offer_last_session(controller);
     start_named_playground(controller, params.clone());
     if params.drill.is_some() {

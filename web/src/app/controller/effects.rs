@@ -17,7 +17,8 @@ use crate::activity::state::State;
 use crate::activity::update::{Effect, Environment, Input, Start};
 use crate::activity::workbench::library::Resource;
 use crate::activity::workbench::terminal::TerminalEvent;
-use crate::activity::workbench::{Event, layout::Pane, settings};
+use crate::activity::workbench::{Event, layout::Pane};
+use crate::app::share::save;
 use crate::browser::dom::{element_by_selector, focus_title, restore_lost_focus};
 use crate::browser::fetch::fetch_file;
 use crate::browser::storage::Stores;
@@ -53,6 +54,13 @@ pub(crate) fn notify(controller: &Rc<Controller>, event: impl Into<ActivityEvent
 fn enqueue(controller: &Rc<Controller>, session: u64, event: ActivityEvent) {
     controller.events.events.borrow_mut().push_back((session, event));
     with_second_module(controller, |controller, code| (code.run_events)(controller));
+}
+
+/// Handles the events that `start` sends before those that are waiting.
+pub(super) fn send_first(controller: &Rc<Controller>, start: impl FnOnce()) {
+    let waiting = controller.events.events.take();
+    start();
+    controller.events.events.borrow_mut().extend(waiting);
 }
 
 pub(super) fn run_events(controller: &Rc<Controller>) {
@@ -99,6 +107,7 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
         Effect::Input(input) => drop(controller.perform_input(input)),
         Effect::Press(action) => controller.submit_button_action(action),
         Effect::EnterLine(line, entered) => {
+            controller.change_state(|it| Rc::make_mut(&mut it.session.claim).scripted_inputs += 1);
             controller.dispatch(TerminalEvent::SwitchConsole(HOST.into()));
             controller.perform_input(Input::Line { host: HOST.into(), line });
             answer(entered(controller.connection.last_call.get()));
@@ -114,6 +123,7 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
         Effect::Start(cluster) => start(controller, cluster),
         Effect::Replay(Some(recording)) => drop(replay(controller, recording)),
         Effect::Replay(None) => replay_opening(controller),
+        Effect::Continue(key) => crate::app::share::open::continue_stored(controller, &key),
         Effect::Prepare(cluster) => controller.prepare_session(cluster),
         Effect::OpenRecording(link, session) => {
             crate::app::share::open::open_for_activity(controller, &link, session)
@@ -124,6 +134,7 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
             update_url(controller);
         }
         Effect::End(links) => switch::end_activities(controller, &links),
+        Effect::EndStored(keys) => switch::end_stored(controller, &keys),
         Effect::LeaveFor(section) => leave_for(controller, section),
         Effect::HoldLines => hold_lines(controller),
         Effect::OpenForHeldLines(link) => {
@@ -148,7 +159,8 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
                 answer(event);
             }
         }
-        Effect::Persist => _ = settings::request_persistence(),
+        Effect::ReleaseUploads(text) => save::release_uploads(controller, &text),
+        Effect::StoreUpload(key, content) => save::store_upload(controller, key, &content),
 
         Effect::UpdateUrl => update_url(controller),
         Effect::PushHistory => push_history_entry(),
@@ -184,6 +196,7 @@ fn start(controller: &Rc<Controller>, cluster: Start) {
 fn handle_page_request(controller: &Rc<Controller>, request: PageRequest) {
     match request {
         PageRequest::Open(link) => open_link(controller, link),
+        PageRequest::OpenStored(key) => save::resume_stored_session(controller, &key),
         PageRequest::OpenSection(section) => open_section(controller, section),
         PageRequest::Report(section, text) => {
             open_section(controller, section);

@@ -126,6 +126,9 @@ fn replace_lines(controller: &Rc<Controller>, replacements: &Replacements) {
             Rc::make_mut(&mut state.session.branches).replace_lines(replacements);
             state.session.sync_timeline_branches();
         });
-        crate::app::share::handle_log_change(controller, crate::app::share::LogChange::Input);
+        crate::app::share::handle_log_change(
+            controller,
+            crate::app::share::LogChange::Input { is_work: false },
+        );
     }
 }

@@ -33,7 +33,7 @@ use crate::activity::update::Input;
 use crate::activity::workbench::library::{self, Resource};
 use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::terminal::TerminalEvent;
-use crate::activity::workbench::{BenchmarkState, Event, settings};
+use crate::activity::workbench::{BenchmarkState, Event};
 use crate::browser::fetch::fetch_bytes;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
@@ -47,7 +47,6 @@ use effects::EventQueue;
 use effects::notify;
 use frame::{Action, FromLab, ProcessAction, ToLab, session};
 use gloo::render::{AnimationFrame, request_animation_frame};
-use gloo::timers::callback::Timeout;
 use idle::{enter_idle_if_due, record_activity};
 use input_queue::{InputQueue, poll_setup, submit_input};
 use new_cluster::{reload_with_profile, show_scene_highlights};
@@ -64,9 +63,6 @@ use timeline::{begin_step_back, refresh_overview, resume_after_seek};
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use yew::platform::spawn_local;
-
-/// The delay before a changed history is saved.
-const SAVE_DELAY_MS: u32 = 1000;
 
 pub(crate) struct Controller {
     state: RefCell<State>,
@@ -92,8 +88,7 @@ pub(crate) struct Controller {
     message_listener: RefCell<Option<MessageListener>>,
     next_draw: RefCell<Option<AnimationFrame>>,
     throttle: RenderThrottle,
-    /// A save of the history is scheduled.
-    is_save_scheduled: Cell<bool>,
+
     /// Of the members at the last query for their names.
     pub(crate) membership_hash: Cell<u64>,
     pub(crate) replay_timer: crate::app::controller::replay::ReplayTimer,
@@ -139,7 +134,7 @@ impl Controller {
             message_listener: RefCell::default(),
             next_draw: RefCell::default(),
             throttle: RenderThrottle::default(),
-            is_save_scheduled: Cell::new(false),
+
             membership_hash: Cell::default(),
             replay_timer: Default::default(),
 
@@ -235,26 +230,13 @@ impl Controller {
     }
 
     fn apply_event(self: &Rc<Self>, event: Event) {
-        // Do not save a history that was just loaded: another tab may have written since.
-        let is_stored = matches!(event, Event::Page(PageEvent::SettingsLoaded(..)));
         let before = Rc::clone(&self.state.borrow().page.history);
         self.state.borrow_mut().reduce(event);
-        if !is_stored && !Rc::ptr_eq(&before, &self.state.borrow().page.history) {
-            self.schedule_history_save();
+        let history = Rc::clone(&self.state.borrow().page.history);
+        if !Rc::ptr_eq(&before, &history) {
+            history.save(&crate::browser::storage::Stores::of_browser());
         }
         self.schedule_redraw();
-    }
-
-    /// Stores the history, at most once in a second.
-    fn schedule_history_save(self: &Rc<Self>) {
-        if !self.is_save_scheduled.replace(true) {
-            let controller = Rc::clone(self);
-            Timeout::new(SAVE_DELAY_MS, move || {
-                controller.is_save_scheduled.set(false);
-                settings::save_history(&controller.state.borrow().page.history);
-            })
-            .forget();
-        }
     }
 
     /// Sets the callback that redraws the page.

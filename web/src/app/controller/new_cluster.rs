@@ -139,7 +139,7 @@ pub(crate) fn restart_cluster(controller: &Rc<Controller>) {
 pub(crate) fn confirm_and_replace_cluster(controller: &Rc<Controller>, params: Params) {
     if confirm_end_session(
         controller,
-        &fill("Start a new cluster? You can resume the current one under Share.", &[]),
+        &fill("Start a new cluster? The current one is kept under Your work.", &[]),
     ) {
         replace_cluster(controller, params);
     }
@@ -147,6 +147,7 @@ pub(crate) fn confirm_and_replace_cluster(controller: &Rc<Controller>, params: P
 
 pub(super) fn replace_cluster(controller: &Rc<Controller>, params: Params) {
     offer_way_back(controller, None);
+    controller.switcher.has_shown_playground.set(true);
     controller.dispatch(PageEvent::Open(Dialog::None));
     discard_queued_input(controller);
     start_playground(controller, Params { is_front_page: false, ..params });
@@ -169,7 +170,7 @@ pub(crate) fn switch_profile(controller: &Rc<Controller>, profile: &str) -> bool
     let is_confirmed = confirm_end_session(
         controller,
         &fill(
-            "Start a new cluster with etcd {0}? You can resume the current one under Share.",
+            "Start a new cluster with etcd {0}? The current one is kept under Your work.",
             &[&profile],
         ),
     );

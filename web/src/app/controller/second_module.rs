@@ -25,6 +25,7 @@ pub(crate) struct LazyFunctions {
     pub(crate) open: fn(&Rc<Controller>, Source, bool) -> Deferred,
     pub(crate) encode_link: fn(&session_format::Session) -> String,
     pub(super) run_events: fn(&Rc<Controller>),
+    pub(super) continue_last: fn(&Rc<Controller>),
     pub(crate) switch_course_language: fn(&Rc<Controller>),
     pub(super) is_next_in_script: fn(&State, &str) -> bool,
     /// The handle through which the places act.
@@ -43,6 +44,7 @@ impl LazyFunctions {
             open: crate::app::share::open::open,
             encode_link: session_format::link::encode,
             run_events: super::effects::run_events,
+            continue_last: super::address::continue_last,
             switch_course_language,
             is_next_in_script: State::is_next_in_script,
             activity: Controller::activity,
@@ -93,7 +95,7 @@ pub(crate) async fn load_second_module(controller: &Rc<Controller>) -> LazyFunct
     controller.lazy_functions.set(Some(code));
     if !controller.state().session.params.is_attached && !controller.state().page.has_second_module
     {
-        (code.restore)(controller);
+        super::effects::send_first(controller, || (code.restore)(controller));
     }
     controller.dispatch(PageEvent::SecondModuleLoaded);
     save_session(controller);

@@ -18,6 +18,7 @@ use crate::session::branches::Recording;
 use crate::session::branches::{BranchEvent, PendingSeek, SeekTarget};
 use crate::session::conductor::NO_DOWNLOAD;
 use crate::session::params::Params;
+use crate::session::stored::Claim;
 use frame::session::{Moment, RecordedInput, Seek, SessionInput};
 use frame::{Action, FromLab, Micros, ToLab, session};
 use std::cell::RefCell;
@@ -167,6 +168,8 @@ pub(crate) fn open_recording(controller: &Rc<Controller>, params: Params, openin
     let link = Link::from_params(&params);
     let mut waiting = State::waiting(link.clone(), &params);
     waiting.session.is_opening = true;
+    waiting.session.claim = Rc::new(Claim::new(opening.restore.claim.owner.clone(), None));
+    controller.switcher.has_shown_playground.update(|it| it || link == Link::Playground);
     begin(controller, waiting, Some(opening));
 
     // The cluster still opens if its scene is gone or cannot be loaded.
@@ -178,9 +181,17 @@ pub(crate) fn open_recording(controller: &Rc<Controller>, params: Params, openin
     }
 }
 
+/// Gives the shown activity, which has loaded, a recording.
+pub(crate) fn continue_recording(controller: &Rc<Controller>, opening: Opening) {
+    controller.switcher.opening.replace(Some(opening));
+    replay_opening(controller);
+}
+
 pub(super) fn replay_as_playground(controller: &Rc<Controller>) {
     controller.change_state(|state| {
+        let claim = Rc::clone(&state.session.claim);
         *state = State::waiting(Link::Playground, &state.session.params).with_page_state(state);
+        state.session.claim = claim;
         state.session.is_opening = true;
     });
     replay_opening(controller);
@@ -191,6 +202,9 @@ pub(super) fn replay_opening(controller: &Rc<Controller>) {
         return;
     };
     arrival.resolve(&replay(controller, recording).promise);
+    controller.change_state(|it| {
+        Rc::make_mut(&mut it.session.claim).stored.clone_from(&restore.claim.stored)
+    });
     controller
         .sharing
         .saver

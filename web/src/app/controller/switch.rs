@@ -17,12 +17,15 @@ use crate::activity::state::State;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::share::save::{offer_last_playground, save_session};
+use crate::browser::storage::Stores;
 use crate::session::conductor::{self, Conductor};
 use crate::session::connection::Session;
 use crate::session::params::Params;
+use crate::session::stored::{self, Claim, Summary};
+use crate::terminal::line_editor::History;
 use frame::{Action, FromLab, OpeningScript, Scene, SessionOptions, ToLab};
 use gloo::timers::callback::Timeout;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 #[derive(Default)]
@@ -31,6 +34,8 @@ pub(crate) struct Switcher {
     suspended: RefCell<Vec<SuspendedSession>>,
     /// The cluster of the last playground, for the next one.
     pub(super) playground: RefCell<(SessionOptions, Option<Rc<Scene>>)>,
+    /// Until the user has seen one, the playground behind a section only stands in.
+    pub(super) has_shown_playground: Cell<bool>,
     /// The conductor that `boot.js` has started, until a session takes it.
     pub(super) boot_worker: RefCell<Option<web_sys::Worker>>,
     /// The recording for which the shown activity is loading.
@@ -57,6 +62,12 @@ pub(super) fn is_shown(controller: &Controller, link: &Link) -> bool {
 
 /// Shows the activity that a link names. It continues if it is running.
 pub(crate) fn open(controller: &Rc<Controller>, link: Link) {
+    if matches!(
+        controller.state().page.dialog,
+        Dialog::ExamResult | Dialog::PastResult | Dialog::Work
+    ) {
+        controller.dispatch(PageEvent::Open(Dialog::None));
+    }
     if is_shown(controller, &link) {
         controller.change_state(State::show_activity);
         notify(controller, Signal::Revisited(link));
@@ -66,13 +77,10 @@ pub(crate) fn open(controller: &Rc<Controller>, link: Link) {
         return;
     }
     discard_queued_input(controller);
-    if controller.state().page.dialog == Dialog::ExamResult {
-        controller.dispatch(PageEvent::Open(Dialog::None));
-    }
 
     let learner = Rc::clone(&controller.state().page.learner);
 
-    let has_resumed = resume(controller, |it| it.continues(&link, &learner));
+    let has_resumed = resume(controller, |it| it.activity.continues(&link, &learner));
     let params = Params { is_front_page: false, ..(*controller.state().session.params).clone() };
     match link {
         link if has_resumed => notify(controller, Signal::Revisited(link)),
@@ -93,9 +101,9 @@ pub(super) fn begin(controller: &Rc<Controller>, waiting: State, opening: Option
 }
 
 /// Shows the newest suspended session of an activity that `is_wanted` accepts, if there is one.
-fn resume(controller: &Rc<Controller>, is_wanted: impl Fn(&Activity) -> bool) -> bool {
+fn resume(controller: &Rc<Controller>, is_wanted: impl Fn(&State) -> bool) -> bool {
     let mut suspended = controller.switcher.suspended.borrow_mut();
-    let Some(at) = suspended.iter().rposition(|it| is_wanted(&it.state.activity)) else {
+    let Some(at) = suspended.iter().rposition(|it| is_wanted(&it.state)) else {
         return false;
     };
     let SuspendedSession { session, state, was_running } = suspended.remove(at);
@@ -112,8 +120,34 @@ fn resume(controller: &Rc<Controller>, is_wanted: impl Fn(&Activity) -> bool) ->
     true
 }
 
+/// Shows the session that is stored under this key, if it is running in this page.
+pub(crate) fn show_running(controller: &Rc<Controller>, key: &str) -> bool {
+    let is_its = |state: &State| state.session.claim.key() == Some(key);
+    let is_shown = is_its(&controller.state());
+    let is_running = is_shown || resume(controller, is_its);
+    if is_running {
+        controller.change_state(State::show_activity);
+        update_url(controller);
+    }
+    is_running
+}
+
+/// Shows the playground of this page, or else the one that was stored last.
+pub(crate) fn open_playground(controller: &Rc<Controller>) {
+    let is_first = !controller.switcher.has_shown_playground.replace(true);
+    let stored = is_first.then(|| {
+        stored::summaries(&Stores::of_browser(), "").into_iter().find(Summary::is_playground)
+    });
+    super::address::open_link(controller, Link::Playground);
+    if let Some(summary) =
+        stored.flatten().filter(|_| controller.state().session.claim.key().is_none())
+    {
+        crate::app::share::save::resume_stored_session(controller, &summary.key);
+    }
+}
+
 fn show_playground(controller: &Rc<Controller>) {
-    if !resume(controller, Activity::is_playground) {
+    if !resume(controller, |it| it.activity.is_playground()) {
         let (options, scene) = controller.switcher.playground.borrow().clone();
         let params = (*controller.state().session.params).clone();
         start_playground(controller, Params { options, scene, is_front_page: false, ..params });
@@ -142,11 +176,34 @@ pub(super) fn end_activities(controller: &Rc<Controller>, links: &[Link]) {
     end_suspended(controller, |it| is_named(&it.state.activity));
 }
 
+/// Ends the sessions that were stored under these keys.
+pub(super) fn end_stored(controller: &Rc<Controller>, keys: &[String]) {
+    let is_named = |state: &State| keys.iter().any(|key| state.session.claim.key() == Some(key));
+    end_suspended(controller, |it| is_named(&it.state));
+    if is_named(&controller.state()) {
+        let section = controller.state().page.library.section;
+        leave(controller, false);
+        controller.change_state(|it| Rc::make_mut(&mut it.page.library).section = section);
+        update_url(controller);
+    }
+}
+
+/// An attempt at an assignment has its own history.
+fn follow_owner(state: &mut State) {
+    let owner = &state.session.claim.owner;
+    if !state.page.history.is_of(owner) {
+        let visit = format!("{}-{}", crate::browser::now_ms(), crate::browser::random_seed());
+        state.page.history = Rc::new(History::load(&Stores::of_browser(), owner, &visit));
+    }
+}
+
 /// A new session of the shown activity, without any input yet.
 pub(super) fn next_state(controller: &Controller, options: SessionOptions) -> State {
     let state = controller.state();
     let params = Params { options, ..(*state.session.params).clone() };
-    State { activity: state.activity.clone(), ..State::new(params) }
+    let mut next = State { activity: state.activity.clone(), ..State::new(params) };
+    next.session.claim = Rc::new(Claim::new(state.session.claim.owner.clone(), None));
+    next
 }
 
 /// Shows a state with a new conductor, which waits for its first message. Returns false, with a
@@ -211,6 +268,7 @@ pub(super) fn exchange(controller: &Rc<Controller>, incoming: State, session: Se
     }
 
     let state = controller.replace_state(incoming.with_page_state(&outgoing));
+    controller.change_state(follow_owner);
     match controller.connection.session.replace(Some(session)) {
         Some(session) if is_kept => controller
             .switcher

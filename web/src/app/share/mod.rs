@@ -14,6 +14,7 @@ pub(crate) mod view;
 use super::controller::Controller;
 use super::controller::address::update_url;
 use super::controller::second_module::with_second_module;
+use crate::activity::learner::LearnerEvent;
 use crate::activity::state::State;
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::fill;
@@ -48,7 +49,10 @@ pub(crate) struct ShareState {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum LogChange {
     None,
-    Input,
+    /// The user has given it, or else the lab.
+    Input {
+        is_work: bool,
+    },
     /// A command has ended, or a seek has arrived.
     Results,
 }
@@ -57,7 +61,11 @@ impl LogChange {
     pub(crate) fn from_message(message: &FromLab) -> LogChange {
         use session::Event::{Arrived, Finished, Recorded};
         match message {
-            FromLab::Session(Recorded { .. }) => LogChange::Input,
+            FromLab::Session(Recorded { input, .. }) => {
+                use session::SessionInput::{Edited, Editor, Manual};
+                let is_move = matches!(input.what, Manual(_) | Edited { .. } | Editor { .. });
+                LogChange::Input { is_work: is_move || save::is_user_input(&input.what) }
+            }
             FromLab::Session(Finished { .. } | Arrived(_)) => LogChange::Results,
             _ => LogChange::None,
         }
@@ -102,9 +110,25 @@ pub(crate) fn install(controller: &Rc<Controller>) {
     let Some(window) = web_sys::window() else { return };
     for name in ["pagehide", "visibilitychange"] {
         let controller = Rc::clone(controller);
-        gloo::events::EventListener::new(&window, name, move |_| save_session(&controller))
-            .forget();
+        gloo::events::EventListener::new(&window, name, move |_| {
+            // Until now or from now on, the page is in sight.
+            if name == "visibilitychange" {
+                controller.change_state(State::mark_seen);
+            }
+            save_session(&controller);
+        })
+        .forget();
     }
+    let store_listener = Rc::clone(controller);
+    let on_store_event = move |detail: wasm_bindgen::JsValue| match detail == "failed" {
+        true => store_listener.dispatch(PageEvent::StorageFull),
+        false => super::controller::effects::send(&store_listener, LearnerEvent::CatchUp),
+    };
+    if let Some(listener) = crate::browser::fetch::listen_on_window("etcdlab-store", on_store_event)
+    {
+        listener.forget();
+    }
+
     let controller = Rc::clone(controller);
     let target = window.clone();
     gloo::events::EventListener::new(&target, "hashchange", move |_| {
@@ -119,6 +143,14 @@ pub(crate) fn install(controller: &Rc<Controller>) {
 const LINKED_SETTINGS: [&str; 2] = ["tab", "view"];
 
 impl State {
+    /// Notes a recorded input, which is work unless an activity has entered it.
+    fn count_work(&mut self) {
+        let is_scripted = self.is_scripted();
+        let claim = Rc::make_mut(&mut self.session.claim);
+        claim.has_new_work |= claim.scripted_inputs == 0 && !is_scripted;
+        claim.scripted_inputs = claim.scripted_inputs.saturating_sub(1);
+    }
+
     /// The open tab and view, where a new session may have others.
     fn linked_view(&self) -> Vec<(String, String)> {
         let has_tab = self.page.tab.is_some()
@@ -207,7 +239,10 @@ pub(crate) fn handle_log_change(controller: &Rc<Controller>, change: LogChange) 
         return;
     }
     let has_link = || web_sys::window().and_then(|window| linked_fragment(&window)).is_some();
-    if change == LogChange::Input && has_link() {
+    if change == (LogChange::Input { is_work: true }) {
+        controller.change_state(State::count_work);
+    }
+    if matches!(change, LogChange::Input { .. }) && has_link() {
         // The address no longer describes this session.
         update_url(controller);
     }

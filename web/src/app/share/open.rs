@@ -8,16 +8,18 @@ use crate::activity::workbench::layout::{Layout, Pane};
 use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::app::controller::Controller;
-use crate::app::controller::address::open_first_address;
+use crate::app::controller::address::open_named;
 use crate::app::controller::address::update_url;
-use crate::app::controller::seek::{Opening, open_recording};
+use crate::app::controller::seek::{Opening, continue_recording, open_recording};
 use crate::browser::fetch::{fetch, when_settled};
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
+use crate::browser::storage::Stores;
 use crate::session::branches::Recording;
 use crate::session::branches::{Branch, Branches, SeekTarget};
 use crate::session::params;
 use crate::session::params::Params;
+use crate::session::stored::{self, Claim, HAS_STAND_INS, Summary};
 use crate::views::{Tab, View};
 use draw::texts;
 use js_sys::{Reflect, Uint8Array};
@@ -31,7 +33,13 @@ pub(crate) fn open(controller: &Rc<Controller>, source: Source, is_first: bool) 
     let is_from_url = matches!(source, Source::Url(_));
     let is_api = matches!(source, Source::Api(_));
     let (mut decoded, is_file) = match source {
-        Source::Stored(stored) => return open_stored(controller, stored, is_first),
+        Source::Stored(stored) => {
+            return open_stored(
+                controller,
+                stored,
+                OpenOptions { is_first, ..OpenOptions::default() },
+            );
+        }
         // A text file may also hold a link.
         Source::File(text) if !text.contains("#s=") => (file::decode(&text), true),
         Source::Url(text) | Source::File(text) | Source::Api(text) => {
@@ -50,7 +58,7 @@ pub(crate) fn open(controller: &Rc<Controller>, source: Source, is_first: bool) 
     open_decoded(
         controller,
         decoded,
-        OpenOptions { is_file, is_from_url, replaces: None, is_first },
+        OpenOptions { is_file, is_from_url, is_first, ..OpenOptions::default() },
     )
 }
 
@@ -61,36 +69,76 @@ pub(crate) fn open_for_activity(controller: &Rc<Controller>, link: &Link, mut se
     open_decoded(controller, decoded, OpenOptions::default());
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct OpenOptions {
     is_file: bool,
     /// The address bar already shows the session's URL.
     is_from_url: bool,
-    replaces: Option<StoredSession>,
+    /// It is one of this browser's own.
+    claim: Option<Claim>,
     is_first: bool,
+    /// The shown activity has loaded, and waits for this session.
+    is_for_shown: bool,
+}
+
+/// Gives the shown activity its stored session.
+pub(crate) fn continue_stored(controller: &Rc<Controller>, key: &str) {
+    if let Some(stored) = super::save::load_resumable(key) {
+        open_stored(
+            controller,
+            stored,
+            OpenOptions { is_for_shown: true, ..OpenOptions::default() },
+        );
+    }
 }
 
 fn open_stored(
     controller: &Rc<Controller>,
     StoredSession { key, text }: StoredSession,
-    is_first: bool,
+    options: OpenOptions,
 ) -> Deferred {
     let controller = Rc::clone(controller);
     let deferred = Deferred::new();
     let result = deferred.clone();
     let text = Rc::<str>::from(text);
     let stored = Rc::clone(&text);
+    let asking = controller.connection.session_number();
     let proceed = move |uploads: Result<JsValue, String>| {
+        if options.is_for_shown && controller.connection.session_number() != asking {
+            return result.reject("the session has ended");
+        }
         let lookup = |key: &str| {
             let content = Reflect::get(uploads.as_ref().ok()?, &key.into()).ok()?;
             Some(content.dyn_into::<Uint8Array>().ok()?.to_vec().into())
         };
-        let replaces = Some(StoredSession { key: key.clone(), text: stored.to_string() });
+        let mut decoded = file::decode_stored(&stored, &lookup);
 
-        let opening = OpenOptions { is_file: true, is_from_url: is_first, replaces, is_first };
-        result.resolve(
-            &open_decoded(&controller, file::decode_stored(&stored, &lookup), opening).promise,
-        );
+        // The tab's copy may be older than the stored one, and a damaged session stays as it is.
+        let summary = stored::read(&Stores::of_browser(), &key)
+            .map(|it| it.0)
+            .filter(|_| decoded.problem.is_none());
+        if let Some(session) = decoded
+            .session
+            .as_mut()
+            .filter(|_| summary.as_ref().is_some_and(Summary::is_playground))
+        {
+            session.url_query = params::parse(&session.url_query)
+                .scene
+                .map(|it| format!("scene={}", it.name))
+                .unwrap_or_default();
+        }
+        let inputs = decoded
+            .session
+            .iter()
+            .flat_map(|it| &it.branches)
+            .map(|it| it.log.inputs.len() as u64)
+            .sum();
+        let summary = summary.map(|it| Summary { inputs: it.inputs.min(inputs), ..it });
+        let claim = Some(Claim::new(stored::owner_of(&key).into(), summary));
+
+        let options =
+            OpenOptions { is_file: true, is_from_url: options.is_first, claim, ..options.clone() };
+        result.resolve(&open_decoded(&controller, decoded, options).promise);
     };
     if text.contains("\nupload\t") {
         fetch("loadUploads", Some(&text), proceed)
@@ -106,12 +154,12 @@ fn open_decoded(
     opening: OpenOptions,
 ) -> Deferred {
     let DecodeOutcome { session, problem } = decoded;
-    let OpenOptions { is_file, is_from_url, replaces, is_first } = opening;
+    let OpenOptions { is_file, is_from_url, claim, is_first, is_for_shown } = opening;
     dismiss_load_notices(controller);
     // An empty remainder is no reason to end the user's session.
     let session = session.filter(|it| problem.is_none() || it.moment.inputs > 0);
     if let Some(problem) = problem {
-        let cause = match replaces {
+        let cause = match claim {
             Some(_) if problem != DecodeProblem::Newer => {
                 fill("The saved session is damaged.", &[])
             }
@@ -130,7 +178,7 @@ fn open_decoded(
     let Some(session) = session else {
         if is_first {
             controller.change_state(|it| it.session.is_opening = false);
-            open_first_address(controller);
+            open_named(controller);
         }
         return Deferred::rejected(&explain_problem(
             problem.unwrap_or(DecodeProblem::Unrecognised),
@@ -156,22 +204,29 @@ fn open_decoded(
         (params.workers, params.completion, params.is_in_set) = (workers, completion, is_in_set);
     }
     let query = params::to_query_string(&params);
-    let is_own = replaces.is_some();
-    let restore =
-        PendingRestore { source: replaces.filter(|_| problem.is_none()), view: view.clone() };
+    let is_own = claim.is_some();
+    let restore = PendingRestore { claim: claim.unwrap_or_default(), view: view.clone() };
     let deferred = Deferred::new();
 
     // A section outlasts the session that a reload restores behind it.
     let section = controller.state().page.library.section.filter(|_| is_first);
     withdraw_resume_offer(controller);
-    open_recording(controller, params, Opening { recording, restore, arrival: deferred.clone() });
+    let opening = Opening { recording, restore, arrival: deferred.clone() };
+    if is_for_shown {
+        continue_recording(controller, opening);
+    } else {
+        open_recording(controller, params, opening);
+    }
     if let Some(section) = section {
         controller.change_state(|it| Rc::make_mut(&mut it.page.library).section = Some(section));
     }
-    if !is_from_url && let Some(history) = web_sys::window().and_then(|it| it.history().ok()) {
+    if !is_from_url
+        && !is_for_shown
+        && let Some(history) = web_sys::window().and_then(|it| it.history().ok())
+    {
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&query));
     }
-    if !is_first {
+    if !is_first && !is_for_shown {
         crate::app::controller::settlement::set_ready(&deferred.promise);
     }
     let controller = Rc::clone(controller);
@@ -189,12 +244,13 @@ fn open_decoded(
                 update_url(&controller);
             }
             view.iter().for_each(|(name, value)| restore_setting(&controller, name, value));
-            if view.iter().all(|(name, _)| name != super::save::HAS_STAND_INS) {
+            if view.iter().all(|(name, _)| name != HAS_STAND_INS) {
                 crate::app::controller::hidden_lines::search_other_moments(&controller);
             }
             if !is_own {
                 name_stand_ins(&controller);
             }
+            super::save::save_session(&controller);
         }
     });
     deferred
@@ -246,6 +302,12 @@ fn restore_setting(controller: &Rc<Controller>, name: &str, value: &str) {
             let words: Vec<String> = value.split(' ').skip(1).map(String::from).collect();
             if let Ok(action @ frame::Action::Speed { .. }) = frame::parse_lab_words(&words) {
                 controller.act_without_echo(action);
+            }
+            None
+        }
+        "panes" => {
+            if let Some((first, second)) = value.split_once(' ') {
+                controller.change_state(|it| it.show_panes([first, second]));
             }
             None
         }

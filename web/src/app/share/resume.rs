@@ -3,7 +3,7 @@
 use super::save::{go_back, offer_way_back, resume_stored_session, withdraw_resume_offer};
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::browser::language::{fill, say};
-use crate::browser::stored::Summary;
+use crate::session::stored::Summary;
 use crate::widgets::icons::{Icon, render_icon_button};
 use yew::prelude::*;
 
@@ -40,7 +40,7 @@ pub(crate) fn render_way_back(controller: &ControllerHandle) -> Html {
             </button>
             { render_icon_button(
                 Icon::Close,
-                say("Stay here. You can resume the previous cluster under Share."),
+                say("Stay here. The previous cluster is kept under Your work."),
                 "way-back-close",
                 click_callback(controller, |controller| offer_way_back(controller, None)),
             ) }

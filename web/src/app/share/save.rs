@@ -1,8 +1,7 @@
 //! Stores the session in the browser, as the text of a session file.
 //!
-//! There are two copies. The one in `sessionStorage` belongs to the tab and is restored by a reload.
-//! The one in `localStorage` can be resumed by a later visit. Its key is unique to this page load, so
-//! two tabs never write to the same key. Large uploads go to IndexedDB (`web/uploads.js`).
+//! There are two copies. The tab's is for a reload, and exists even if the session is no work. The other
+//! follows the rules of [`stored`]. Large uploads are kept beside them (`web/uploads.js`).
 
 use super::{open_session, query_string, whole_session};
 use crate::activity::link::Link;
@@ -11,11 +10,12 @@ use crate::activity::workbench::page::PageEvent;
 use crate::app::controller::Controller;
 use crate::browser::fetch::call_boot;
 use crate::browser::language::fill;
+use crate::browser::now_ms;
 use crate::browser::promise::Deferred;
 use crate::browser::site::{is_reload, navigation_type};
 use crate::browser::storage::Stores;
-use crate::browser::stored;
-use crate::browser::stored::{KEY_PREFIX, Summary};
+use crate::session::stored::{self, Claim, HAS_STAND_INS, Summary};
+
 use frame::Micros;
 use frame::session::{SessionInput, SessionLog};
 use gloo::timers::callback::Timeout;
@@ -33,17 +33,15 @@ const TAB_TEXT: &str = "etcd-lab.tab-session";
 /// In `sessionStorage`: the scene, the key and the text of the playground to go back to.
 const TAB_WAY_BACK: &str = "etcd-lab.way-back";
 
-/// The setting of a stored session whose hidden lines have all been found.
-pub(super) const HAS_STAND_INS: &str = "stand-ins";
-
-/// The virtual time that is kept after the last command of a running session, and of a paused one.
+/// The virtual time that a tab out of sight keeps after its last command, if it runs and if it is paused.
 const IDLE_TAIL_US: Micros = 5 * 60_000_000;
 const PAUSED_TAIL_US: Micros = 60 * 60_000_000;
 
 /// A long session's saves take at most this fraction of the wall time.
 const SAVE_COST_FACTOR: f64 = 20.0;
+const CHEAP_SAVE_MS: f64 = 30.0;
 
-/// A stored session and its key in `localStorage`.
+/// A stored session and its key, which is empty if only the tab has it.
 #[derive(Clone)]
 pub(crate) struct StoredSession {
     pub(super) key: String,
@@ -62,14 +60,12 @@ pub(crate) enum WayBack {
 /// A recorded session whose replay has not arrived yet.
 #[derive(Clone)]
 pub(crate) struct PendingRestore {
-    /// What was read, which is deleted once this page has its own copy.
-    pub(super) source: Option<StoredSession>,
+    pub(crate) claim: Claim,
     /// The settings to apply on arrival.
     pub(super) view: Vec<(String, String)>,
 }
 
 pub(crate) struct Saver {
-    page_id: u64,
     /// The session that the header offers to resume.
     offer: RefCell<Option<Summary>>,
     way_back: RefCell<Option<WayBack>>,
@@ -77,30 +73,31 @@ pub(crate) struct Saver {
     pub(crate) restoring: RefCell<Option<(u64, PendingRestore)>>,
     stored_uploads: RefCell<Vec<String>>,
     next_save_ms: Cell<f64>,
+    cost_ms: Cell<f64>,
     is_scheduled: Cell<bool>,
 }
 
 impl Default for Saver {
     fn default() -> Saver {
         Saver {
-            page_id: (js_sys::Math::random() * 9e15) as u64,
             offer: RefCell::default(),
             way_back: RefCell::new(load_way_back()),
             restoring: RefCell::default(),
 
             stored_uploads: RefCell::default(),
             next_save_ms: Cell::new(0.0),
+            cost_ms: Cell::new(0.0),
             is_scheduled: Cell::new(false),
         }
     }
 }
 
-fn load_resumable(key: &str) -> Option<StoredSession> {
-    Some(StoredSession { key: key.into(), text: stored::read(&*Stores::of_browser().shared, key)? })
+pub(crate) fn load_resumable(key: &str) -> Option<StoredSession> {
+    Some(StoredSession { key: key.into(), text: stored::read(&Stores::of_browser(), key)?.1 })
 }
 
 fn summaries() -> Vec<Summary> {
-    stored::summaries(&*Stores::of_browser().shared)
+    stored::summaries(&Stores::of_browser(), "")
 }
 
 /// The tab's session, if this page load is a reload or a return through the history.
@@ -117,18 +114,17 @@ pub(super) fn load_tab_session(window: &Window) -> Option<StoredSession> {
     text.map(|text| StoredSession { key: key.into(), text }).or_else(|| load_resumable(key))
 }
 
-/// Writes the tab's copy. If that fails, a reload falls back to the resumable one.
-fn write_tab_session(key: &str, text: &str) -> bool {
+/// If the tab's copy does not fit, a reload falls back to the stored one.
+fn write_tab_session(key: &str, text: &str) {
     let storage = Stores::of_browser().tab;
     let url = web_sys::window().and_then(|it| it.location().href().ok()).unwrap_or_default();
     storage.remove(TAB_TEXT);
-    let has_key = storage.write(TAB_KEY, &format!("{key}\n{url}"));
+    storage.write(TAB_KEY, &format!("{key}\n{url}"));
     storage.write(TAB_TEXT, text);
-    has_key
 }
 
 /// Whether the input came from the user, and not from a scene, a lesson or a drill.
-fn is_user_input(input: &SessionInput) -> bool {
+pub(super) fn is_user_input(input: &SessionInput) -> bool {
     matches!(
         input,
         SessionInput::Exec { .. }
@@ -139,13 +135,13 @@ fn is_user_input(input: &SessionInput) -> bool {
 }
 
 /// Ends a session that opens at its end at most `tail_us` after its last command, so that a tab that
-/// idled for days does not replay days.
-fn cut_idle_tail(session: &mut Session, tail_us: Micros) {
+/// idled for days does not replay days. A time that the user has seen is never cut.
+fn cut_idle_tail(session: &mut Session, tail_us: Micros, seen_us: Micros) {
     let log: &mut SessionLog = &mut session.branches[session.current].log;
     if session.moment == log.end() {
         let ends = log.results.values().map(|result| result.ended_us);
         let active_us = ends.chain(log.inputs.last().map(|input| input.time_us)).max();
-        log.end_us = log.end_us.min(active_us.unwrap_or(0) + tail_us);
+        log.end_us = log.end_us.min(seen_us.max(active_us.unwrap_or(0) + tail_us));
         session.moment = log.end();
     }
 }
@@ -156,12 +152,22 @@ impl State {
         inputs.any(|input| is_user_input(&input.what))
     }
 
-    fn summary_line(&self, query: &str) -> String {
-        let work =
-            || self.session.branches.log().inputs.iter().filter(|input| is_user_input(&input.what));
-        let last = work().rev().find_map(|input| input.what.command()).unwrap_or_default();
-        let last = draw::wording::ellipsise(last.lines().next().unwrap_or_default(), 80);
-        format!("{}\t{}\t{query}\t{last}", Date::now() as u64, work().count())
+    /// `name` is for a new key.
+    fn summary(&self, name: String, query: &str) -> Summary {
+        let branches = &self.session.branches;
+        let work = branches.log().inputs.iter().rev().filter(|input| is_user_input(&input.what));
+        let last = work.into_iter().find_map(|input| input.what.command()).unwrap_or_default();
+        Summary {
+            key: name,
+            saved_ms: now_ms(),
+            inputs: branches.all.iter().map(|it| it.log.inputs.len() as u64).sum(),
+            query: query.into(),
+            last_command: draw::wording::ellipsise(last.lines().next().unwrap_or_default(), 80),
+        }
+    }
+
+    pub(super) fn mark_seen(&mut self) {
+        Rc::make_mut(&mut self.session.claim).seen_us = self.session.frame.time_us;
     }
 
     /// The settings that [`crate::app::share::open`] restores.
@@ -169,6 +175,7 @@ impl State {
         let settings = [
             ("plays", if self.session.current_target().plays { "1" } else { "0" }),
             ("speed", &frame::Action::Speed { value: self.session.speed() }.as_command()),
+            ("panes", &self.terminal.consoles.shown().join(" ")),
             ("terminal", &self.terminal.consoles.host),
             ("pane", self.page.pane.as_str()),
             ("tab", self.page.tab.map_or("", |tab| tab.testid())),
@@ -180,19 +187,13 @@ impl State {
     }
 }
 
-fn storage_key(controller: &Controller) -> String {
-    format!(
-        "{KEY_PREFIX}{:x}-{}",
-        controller.sharing.saver.page_id,
-        controller.connection.session_number()
-    )
-}
-
 /// Saves now, or a little later if saving has become expensive.
 pub(super) fn save_session_soon(controller: &Rc<Controller>) {
     let saver = &controller.sharing.saver;
     let wait_ms = saver.next_save_ms.get() - Date::now();
-    if wait_ms <= 0.0 {
+    // What the terminal shows as done must outlast a crash.
+    let is_done = controller.state().consoles().all(|it| it.running_count() == 0);
+    if wait_ms <= 0.0 || (is_done && saver.cost_ms.get() < CHEAP_SAVE_MS) {
         save_session(controller);
     } else if !saver.is_scheduled.replace(true) {
         let controller = Rc::clone(controller);
@@ -216,7 +217,8 @@ pub(crate) fn save_session(controller: &Rc<Controller>) {
     }
     let is_replaying = state.session.seeking.is_some() || pending_restore(controller).is_some();
     let is_settled = state.session.ready && state.setup_progress().is_none();
-    if is_replaying || (is_settled && (state.is_used() || state.session.is_paused())) {
+    let is_work = state.session.claim.has_new_work || state.session.claim.stored.is_some();
+    if is_replaying || (is_settled && (is_work || state.is_used() || state.session.is_paused())) {
         write_session(controller, &state, &query_string(controller));
     } else {
         // The address alone starts the same session.
@@ -233,8 +235,11 @@ fn write_session(controller: &Rc<Controller>, state: &State, query: &str) -> Sto
     let start_ms = Date::now();
     let restoring = pending_restore(controller);
     let is_replaying = state.session.seeking.is_some() || restoring.is_some();
-    let (view, source) =
-        restoring.map_or_else(|| (state.view_settings(), None), |it| (it.view, it.source));
+    if web_sys::window().and_then(|it| it.document()).is_some_and(|it| !it.hidden()) {
+        controller.change_state(State::mark_seen);
+    }
+    let mut claim = Claim::clone(&controller.state().session.claim);
+    let view = restoring.map_or_else(|| state.view_settings(), |it| it.view);
     let mut session = Session {
         url_query: crate::app::share::content_params(query),
         view,
@@ -242,29 +247,30 @@ fn write_session(controller: &Rc<Controller>, state: &State, query: &str) -> Sto
     };
     if !is_replaying {
         let tail_us = if state.session.is_paused() { PAUSED_TAIL_US } else { IDLE_TAIL_US };
-        cut_idle_tail(&mut session, tail_us);
+        cut_idle_tail(&mut session, tail_us, claim.seen_us);
     }
     let file::EncodedFile { text, referenced } = file::encode(&session, UploadPolicy::Reference);
-    let key = storage_key(controller);
-    let is_in_tab = write_tab_session(&key, &text);
-    // An exam's attempt holds the sessions of its tasks.
-    if state.is_used() && !query.starts_with("exam=") {
-        let value = format!("{}\n{text}", state.summary_line(query));
-        let shared = Stores::of_browser().shared;
-        let replaces = source.as_ref().map(|it| (it.key.as_str(), it.text.as_str()));
-        if !stored::write(&*shared, &key, &value, replaces) || !is_in_tab {
-            warn_about_storage(controller);
-        }
+
+    let stores = Stores::of_browser();
+    if state.is_spent() {
+        claim.discard(&stores);
+    } else if !is_replaying || claim.has_new_work {
+        let name = format!("{:x}", (js_sys::Math::random() * 9e15) as u64);
+        claim.save(&stores, state.summary(name, query), &text);
     }
+    let key = claim.key().unwrap_or_default().to_owned();
+    write_tab_session(&key, &text);
+    controller.change_state(|it| it.session.claim = Rc::new(claim));
     for (key, content) in referenced {
         store_upload(controller, key, &content);
     }
     let cost_ms = Date::now() - start_ms;
+    controller.sharing.saver.cost_ms.set(cost_ms);
     controller.sharing.saver.next_save_ms.set(start_ms + cost_ms * SAVE_COST_FACTOR);
     StoredSession { key, text }
 }
 
-fn store_upload(controller: &Rc<Controller>, key: String, content: &[u8]) {
+pub(crate) fn store_upload(controller: &Rc<Controller>, key: String, content: &[u8]) {
     let stored = &controller.sharing.saver.stored_uploads;
     if stored.borrow().contains(&key) {
         return;
@@ -274,28 +280,21 @@ fn store_upload(controller: &Rc<Controller>, key: String, content: &[u8]) {
     let controller = Rc::clone(controller);
     call_boot("storeUpload", &arguments, move |result| {
         if result.is_err() {
-            warn_about_storage(&controller);
+            controller.sharing.saver.stored_uploads.take();
+            controller.dispatch(PageEvent::StorageFull);
         }
     });
-}
-
-fn warn_about_storage(controller: &Rc<Controller>) {
-    controller.dispatch(PageEvent::StorageFull(fill(
-        "This session could not be saved, because the browser's storage is full or blocked. To \
-         keep it, download a session file under Share.",
-        &[],
-    )));
-}
-
-/// The resumable sessions other than the active one, newest first.
-pub(crate) fn earlier_sessions(controller: &Controller) -> Vec<Summary> {
-    let own = storage_key(controller);
-    summaries().into_iter().filter(|summary| summary.key != own).collect()
 }
 
 /// Offers the newest stored session. Called when the page starts with a new one.
 pub(crate) fn offer_last_session(controller: &Controller) {
     *controller.sharing.saver.offer.borrow_mut() = summaries().into_iter().next();
+}
+
+/// Deletes the uploads that only this deleted text has referred to.
+pub(crate) fn release_uploads(controller: &Controller, text: &str) {
+    controller.sharing.saver.stored_uploads.take();
+    crate::browser::fetch::fetch("pruneUploads", Some(text), drop);
 }
 
 /// Stores the active session, and returns the way back to it.
@@ -378,14 +377,16 @@ pub(crate) fn resume_offer(controller: &Controller, state: &State) -> Option<Sum
 pub(crate) fn resume_stored_session(controller: &Rc<Controller>, key: &str) {
     withdraw_resume_offer(controller);
     controller.dispatch(PageEvent::Open(crate::activity::workbench::page::Dialog::None));
+    if crate::app::controller::switch::show_running(controller, key) {
+        return;
+    }
     match load_resumable(key) {
         Some(stored) => {
             drop(open_session(controller, crate::app::share::Source::Stored(stored), false))
         }
-        None => controller.dispatch(PageEvent::Notice(fill(
-            "That session is no longer stored. It may have been resumed in another tab.",
-            &[],
-        ))),
+        None => {
+            controller.dispatch(PageEvent::Notice(fill("That session is no longer stored.", &[])))
+        }
     }
 }
 
@@ -409,9 +410,12 @@ mod tests {
         };
         let mut idle = Session::from_log(String::new(), log);
         let mut rewound = Session { moment: Moment { time_us: 9, inputs: 1 }, ..idle.clone() };
-        cut_idle_tail(&mut idle, IDLE_TAIL_US);
+        let mut watched = idle.clone();
+        cut_idle_tail(&mut watched, IDLE_TAIL_US, 2 * hour_us);
+        assert_eq!(watched.moment.time_us, 2 * hour_us);
+        cut_idle_tail(&mut idle, IDLE_TAIL_US, 0);
         assert_eq!(idle.moment, Moment { time_us: hour_us + IDLE_TAIL_US, inputs: 1 });
-        cut_idle_tail(&mut rewound, IDLE_TAIL_US);
+        cut_idle_tail(&mut rewound, IDLE_TAIL_US, 0);
         assert_eq!((rewound.moment.time_us, rewound.branches[0].log.end_us), (9, days_us));
     }
 }

@@ -1,28 +1,23 @@
-//! The Share dialog: links, the session file, the script export and the stored sessions.
+//! The Share dialog: links, the session file and the script export.
 
 use super::open::explain_problem;
-use super::save::{earlier_sessions, resume_stored_session};
+
 use super::{Source, link_to_moment, open_session, session_until_now, whole_session};
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::Controller;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::browser::fetch::read_text_file;
 use crate::browser::files::download;
-use crate::browser::language;
 use crate::browser::language::{fill, say};
-use crate::browser::stored::Summary;
-use crate::place::library::view::cards::scene_text;
+
 use crate::widgets::link_field::LinkField;
 use crate::widgets::modal::Modal;
 use crate::widgets::text::group_digits;
-use draw::plural;
-use frame::Scene;
 use frame::session::SessionInput;
 use session_format::file::UploadPolicy;
 use session_format::link::SAFE_LENGTH;
 use session_format::{DecodeProblem, Limit, file, script};
 use std::rc::Rc;
-use wasm_bindgen::JsValue;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -56,7 +51,6 @@ struct ShareSnapshot {
     /// The names of the uploaded files in the link, and whether any branch has one.
     linked_uploads: String,
     has_uploads: bool,
-    earlier: Vec<Summary>,
 }
 
 impl ShareSnapshot {
@@ -74,7 +68,6 @@ impl ShareSnapshot {
             time_us: past.end_us,
             linked_uploads: draw::wording::ellipsise(&names.join(", "), 80),
             has_uploads: inputs.any(|input| name(&input.what).is_some()),
-            earlier: earlier_sessions(controller),
         }
     }
 }
@@ -83,8 +76,7 @@ impl ShareSnapshot {
 fn Sections(props: &Props) -> Html {
     let controller = &props.controller;
     let snapshot = use_memo((), |()| ShareSnapshot::capture(controller));
-    let index = controller.state().page.library.known_index().unwrap_or_default();
-    let scenes = &index.scenes;
+
     let includes_uploads = use_node_ref();
     let length = snapshot.link.len();
     let time = draw::wording::format_time(snapshot.time_us).replace(' ', "\u{a0}");
@@ -198,64 +190,7 @@ fn Sections(props: &Props) -> Html {
                     </button>
                 </div>
             </section>
-            <section hidden={snapshot.earlier.is_empty()}>
-                <h3>{ say("Other sessions in this browser") }</h3>
-                <ul class="share-sessions" data-testid="stored-sessions">
-                    { for snapshot.earlier.iter().map(|summary| render_earlier_session(controller, summary, scenes)) }
-                </ul>
-            </section>
         </>
-    }
-}
-
-/// What a session with this URL query was about.
-fn session_subject(query: &str, scenes: &[Scene]) -> String {
-    let params = crate::session::params::parse(query);
-    match (&params.lesson, &params.drill, &params.scene) {
-        (Some(link), ..) => fill("Lesson {0}", &[&link.lesson]),
-        (_, Some(drill), _) => fill("Drill {0}", &[drill]),
-        (.., Some(link)) => {
-            let text = scenes.iter().find(|it| it.name == link.name).and_then(scene_text);
-            text.map_or_else(|| fill("Scene {0}", &[&link.name]), |it| it.title.clone())
-        }
-        _ => format!("etcd {}", params.options.profile),
-    }
-}
-
-fn render_earlier_session(
-    controller: &ControllerHandle,
-    summary: &Summary,
-    scenes: &[Scene],
-) -> Html {
-    let subject = session_subject(&summary.query, scenes);
-    let commands = plural(summary.commands, "{0} command", "{0} commands");
-    let format = js_sys::Object::new();
-    for (name, style) in [("dateStyle", "medium"), ("timeStyle", "short")] {
-        let _ = js_sys::Reflect::set(&format, &name.into(), &style.into());
-    }
-    let saved = js_sys::Date::new(&JsValue::from(summary.saved_ms as f64));
-    let saved = String::from(saved.to_locale_string(&language::current_code(), &format));
-    let key = summary.key.clone();
-    html! {
-        <li key={summary.key.clone()}>
-            <span>
-                <b>{ subject }</b>
-                <span class="hint">
-                    { format!(
-                        " \u{b7} {} \u{b7} {}",
-                        fill(commands, &[&summary.commands]),
-                        saved.replace(' ', "\u{a0}")
-                    ) }
-                </span>
-            </span>
-            <code translate="no">{ &summary.last_command }</code>
-            <button
-                data-testid="stored-resume"
-                onclick={click_callback(controller, move |controller| resume_stored_session(controller, &key))}
-            >
-                { say("Resume") }
-            </button>
-        </li>
     }
 }
 

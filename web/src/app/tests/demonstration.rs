@@ -334,7 +334,7 @@ fn a_link_becomes_a_draft_again_but_only_once() {
     let mut page = Page::new();
     for fragment in [link.as_str(), &link, "l=cut"] {
         page.wait();
-        page.stores.write_own(OPEN_KEY, fragment);
+        page.stores.tab.write(OPEN_KEY, fragment);
         assert_eq!(Editor::open(&around(&page)).is_link_refused, fragment != link);
         let [(_, draft)] = &load_all(&page.stores)[..] else { panic!("not one draft") };
         assert_eq!(draft.to_files(&words()).as_ref(), Ok(&files));

@@ -126,7 +126,7 @@ fn a_lookup_shows_neither_a_view_nor_tips() {
 
 fn begin_set(ids: &[&str]) -> Page {
     let mut page = Page::new();
-    page.send(BeginSet(DrillSet::new(ids.iter().map(ToString::to_string).collect(), 7, false)));
+    page.send(BeginSet(DrillSet::new("today", ids.iter().map(ToString::to_string).collect(), 7)));
     page
 }
 

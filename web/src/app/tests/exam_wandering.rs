@@ -3,8 +3,8 @@
 
 use crate::activity::learner::exam_store::AttemptPlace;
 
-use crate::browser::storage::{MemoryStorage, Storage, Stores};
-use crate::browser::stored;
+use crate::activity::learner::rivals;
+use crate::browser::storage::{self, Stores};
 use frame::GoalView;
 use practice::{Exam, InputsHash, Observation, Reference, Scenario, Task, TaskVersion, Verdict};
 use std::collections::BTreeMap;
@@ -38,7 +38,7 @@ fn exam(version: u32) -> Exam {
 struct Cluster {
     /// The query that opens it.
     owner: String,
-    key: String,
+
     /// Each with a unique time.
     commands: Vec<(u64, String)>,
     observed: Option<InputsHash>,
@@ -88,14 +88,13 @@ impl Tab {
         self.with_place(*seed, |place| place.load().task(id).cloned().expect("it has both tasks"))
     }
 
-    fn open(&mut self, owner: &str, now: u64) {
+    fn open(&mut self, owner: &str) {
         if self.shown.owner == owner {
             return;
         }
         let known = self.suspended.iter().position(|it| it.owner == owner);
         let incoming = known.map(|at| self.suspended.remove(at)).unwrap_or_else(|| {
-            let key = format!("{}{now}", stored::KEY_PREFIX);
-            let mut cluster = Cluster { owner: owner.into(), key, ..Cluster::default() };
+            let mut cluster = Cluster { owner: owner.into(), ..Cluster::default() };
             cluster.replay(cluster.task().and_then(|it| self.stored_task(&it).session).as_deref());
             cluster
         });
@@ -148,20 +147,12 @@ impl Tab {
         }
     }
 
-    /// Enters a command, and stores the session as the page does. Returns whether that succeeded.
-    fn enter(&mut self, now: u64, command: &str) -> bool {
+    fn enter(&mut self, now: u64, command: &str) {
         self.shown.commands.push((now, command.into()));
-        if self.shown.task().is_some() {
-            return false;
-        }
-        let query = &self.shown.owner;
-        let value = format!("{now}\t1\t{query}\tls\n{}", self.shown.recording());
-        stored::write(&*self.stores.shared, &self.shown.key, &value, None)
     }
 
-    /// Keeps the shown session and the tab's storage. Work that was only in memory is lost.
+    /// Keeps the shown session and the tab's storage.
     fn reload(&mut self, version: u32) {
-        self.stores.memory = Rc::new(MemoryStorage::default());
         self.suspended.clear();
         self.shown.observed = None;
         self.version = version;
@@ -169,36 +160,27 @@ impl Tab {
 }
 
 struct Browser {
-    shared: Rc<MemoryStorage>,
+    shared: Rc<storage::Browser>,
     /// The current one first.
     tabs: [Tab; 2],
     version: u32,
-    /// The key of the playground that was stored last.
-    playground: Option<String>,
+
     /// The points that have reached the shared storage, and that nobody has given up since.
     durable: BTreeMap<TaskKey, u8>,
 }
 
 impl Browser {
     fn new() -> Browser {
-        let shared = Rc::new(MemoryStorage::default());
-        let tab = |number: u8| Tab {
-            stores: Stores {
-                shared: shared.clone(),
-                tab: Rc::new(MemoryStorage::default()),
-                memory: Rc::new(MemoryStorage::default()),
-            },
+        let shared = Rc::new(storage::Browser::default());
+        let tab = |()| Tab {
+            stores: shared.open_tab(),
             suspended: Vec::new(),
-            shown: Cluster {
-                owner: PLAYGROUND.into(),
-                key: format!("{}tab{number}", stored::KEY_PREFIX),
-                ..Cluster::default()
-            },
+            shown: Cluster { owner: PLAYGROUND.into(), ..Cluster::default() },
             version: 0,
             earned: BTreeMap::new(),
         };
-        let tabs = [0, 1].map(tab);
-        Browser { shared, tabs, version: 0, playground: None, durable: BTreeMap::new() }
+        let tabs = [(); 2].map(tab);
+        Browser { shared, tabs, version: 0, durable: BTreeMap::new() }
     }
 
     fn give_up(&mut self, task: &TaskKey) {
@@ -210,21 +192,17 @@ impl Browser {
         let task = self.tabs[0].shown.task();
         let tab = &mut self.tabs[0];
         match (step, task) {
-            (Step::OpenPlayground, _) => tab.open(PLAYGROUND, now),
-            (Step::OpenLesson, _) => tab.open("lesson=v1", now),
-            (Step::OpenDrill, _) => tab.open("drill=put", now),
+            (Step::OpenPlayground, _) => tab.open(PLAYGROUND),
+            (Step::OpenLesson, _) => tab.open("lesson=v1"),
+            (Step::OpenDrill, _) => tab.open("drill=put"),
             (Step::OpenTask { attempt, task }, _) => {
                 let seed = 6 + attempt as u64;
-                tab.open(&format!("lesson=exam.cka.{seed}.{}", TASKS[task]), now);
+                tab.open(&format!("lesson=exam.cka.{seed}.{}", TASKS[task]));
                 tab.with_place(seed, |it| {
                     it.update(&mut |it| _ = it.started_ms.get_or_insert(now))
                 });
             }
-            (Step::Work, _) => {
-                if tab.enter(now, "ls") && tab.shown.owner == PLAYGROUND {
-                    self.playground = Some(tab.shown.key.clone());
-                }
-            }
+            (Step::Work, _) => tab.enter(now, "ls"),
             (Step::SolveTask, Some(task)) => {
                 tab.enter(now, &format!("{NEEDS_VERSION}{}", tab.version / 2));
                 tab.observe(now);
@@ -246,20 +224,16 @@ impl Browser {
             (Step::SolveTask | Step::DamageTask | Step::ResetTask, None) => {}
             (Step::Reload, _) => tab.reload(self.version),
             (Step::SwitchTab, _) => self.tabs.swap(0, 1),
-            (Step::FillStorage, _) => self.shared.quota_bytes.set(Some(self.shared.used_bytes())),
-            (Step::FreeStorage, _) => self.shared.quota_bytes.set(None),
+            (Step::FillStorage, _) => self.shared.is_full.set(true),
+            (Step::FreeStorage, _) => self.shared.is_full.set(false),
             (Step::UpdateSite, _) => self.version += 1,
         }
+        self.tabs.iter().for_each(|tab| rivals::merge_all(&tab.stores));
         self.tabs[0].observe(now);
     }
 
     fn check_rules(&mut self) {
-        let stored = self.playground.as_ref().is_none_or(|key| self.shared.read(key).is_some());
-        assert!(stored, "making room deleted the playground");
-        let has_own_copies = self
-            .tabs
-            .iter()
-            .any(|tab| tab.stores.tab.keys().iter().any(|key| key.starts_with("etcd-lab.exam")));
+        let has_own_copies = self.shared.is_full.get();
         for tab in &mut self.tabs {
             for task in [6, 7].into_iter().flat_map(|seed| TASKS.map(|id| (seed, id.to_string()))) {
                 let points = tab.stored_task(&task).points();

@@ -5,13 +5,13 @@ use crate::activity::Activity;
 use crate::activity::explanation::asks_why;
 use crate::activity::learner::LearnerEvent;
 use crate::activity::learner::progress::{Progress, StepOutcome};
-use crate::activity::learner::progress_file;
+use crate::activity::learner::{progress_file, work};
 use crate::activity::lesson::Phase;
 use crate::activity::lesson::sequence::Onward;
 use crate::activity::lesson::update::LessonEvent::*;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
-use crate::browser::storage::{MemoryStorage, Storage};
+use crate::browser::storage::Browser;
 use frame::FromLab;
 use std::rc::Rc;
 use why::Question;
@@ -238,8 +238,8 @@ fn a_progress_file_moves_everything_and_loading_it_again_changes_nothing() {
     for seed in 1..=200 {
         let stored = random_progress(seed);
         let first = Page::new();
-        assert!(stored.iter().all(|(key, text)| first.stores.write(key, text)));
-        let file = progress_file::export(&first.stores);
+        stored.iter().for_each(|(key, text)| first.stores.write(key, text));
+        let file = progress_file::export(&first.stores, &work::list(&first.stores), false, None);
 
         let mut second = Page::new();
         for file in [file.replace('\n', "\r\n"), file] {
@@ -264,18 +264,19 @@ fn the_damaged_lines_of_a_progress_file_are_reported_and_the_others_loaded() {
 }
 
 #[test]
-fn full_storage_is_reported_once_and_loses_nothing() {
-    let shared = Rc::new(MemoryStorage::default());
-    let mut page = Page::in_browser(shared.clone());
-    page.open_lesson(0);
-    solve(&mut page, "a");
-    let saved = shared.read("etcd-lab.lessons");
-    shared.quota_bytes.set(Some(0));
-    page.send(Continue);
-    solve(&mut page, "b");
-    assert_eq!((page.state.page.notices.len(), shared.read("etcd-lab.lessons")), (1, saved));
-    page.reload();
-    assert_eq!(["a", "b"].map(|id| outcome(&page, id)), [Some(StepOutcome::Unaided); 2]);
+fn two_tabs_that_write_at_the_same_time_keep_each_others_progress() {
+    let browser = Rc::new(Browser::default());
+    let mut tabs = [(); 2].map(|()| Page::in_browser(browser.clone()));
+    browser.is_full.set(true);
+    for (step, (page, id)) in tabs.iter_mut().zip(["a", "b"]).enumerate() {
+        page.open_lesson(step);
+        solve(page, id);
+    }
+    browser.is_full.set(false);
+    tabs.iter_mut().for_each(|page| page.send(LearnerEvent::CatchUp));
+
+    let later = Page::in_browser(browser);
+    assert_eq!(["a", "b"].map(|id| outcome(&later, id)), [Some(StepOutcome::Unaided); 2]);
 }
 
 #[test]

@@ -10,3 +10,4 @@ mod puzzles;
 mod sequence;
 mod story;
 mod wandering;
+mod work;

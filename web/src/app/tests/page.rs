@@ -7,6 +7,7 @@ use crate::activity::drill::DrillState;
 use crate::activity::event::{ActivityEvent, SessionEvent, Signal};
 use crate::activity::handle::PageRequest;
 use crate::activity::learner::assignment::AssignmentEvent;
+use crate::activity::learner::next::LastActivity;
 use crate::activity::learner::{Learner, StorageRetention};
 use crate::activity::lesson::sequence::Onward;
 use crate::activity::lesson::update::LessonEvent;
@@ -18,11 +19,13 @@ use crate::activity::state::State;
 use crate::activity::update::{Effect, Environment};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::terminal::TerminalEvent;
-use crate::browser::storage::{MemoryStorage, Stores};
+use crate::browser::storage::{Browser, Stores};
 use crate::session::HOST;
 use crate::session::branches::{BranchEvent, Branches, PendingSeek, Recording, SeekTarget};
+use crate::session::params::to_query_string;
 use crate::session::params::{LessonLink, Params};
 use crate::session::state::Position;
+use crate::session::stored::{self, Claim, Summary};
 use crate::widgets::ByIdentity;
 use drills::Pattern;
 use frame::board::{Board, Puzzle, Verdict};
@@ -32,6 +35,7 @@ use frame::{
     Value, session,
 };
 use practice::{Experiment, Guidance};
+use session_format::{Session, file};
 use std::cell::Cell;
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -106,6 +110,8 @@ pub(super) struct Page {
     pub(super) after_step: AfterStep,
     /// The lesson's lines have times, and the model pauses as the conductor does.
     pub(super) is_timed: bool,
+    /// Sessions are stored, so that opening an activity continues it.
+    pub(super) keeps_sessions: bool,
     is_held: bool,
     stop_us: Option<u64>,
     pub(super) state: State,
@@ -128,10 +134,9 @@ impl Page {
         Page::in_browser(Rc::default())
     }
 
-    /// A new tab of the browser with this `localStorage`.
-    pub(super) fn in_browser(shared: Rc<MemoryStorage>) -> Page {
-        let own = || Rc::new(MemoryStorage::default());
-        Page::load(Stores { shared, tab: own(), memory: own() }, 1_000)
+    /// A new tab of this browser.
+    pub(super) fn in_browser(browser: Rc<Browser>) -> Page {
+        Page::load(browser.open_tab(), 1_000)
     }
 
     fn load(stores: Stores, now_ms: u64) -> Page {
@@ -139,6 +144,7 @@ impl Page {
             state: State::new(crate::session::params::parse("")),
             after_step: AfterStep::Nothing,
             is_timed: false,
+            keeps_sessions: false,
             is_held: false,
             stop_us: None,
             stores,
@@ -165,7 +171,7 @@ impl Page {
 
     /// Loads the page again, and replays its session.
     pub(super) fn reload(&mut self) {
-        let stores = Stores { memory: Rc::new(MemoryStorage::default()), ..self.stores.clone() };
+        let stores = self.stores.clone();
         let old = std::mem::replace(self, Page::load(stores, self.now_ms));
         let log = old.state.session.branches.log().until(old.state.session.moment());
         let target = SeekTarget { branch: 0, moment: log.end(), plays: true };
@@ -231,16 +237,56 @@ impl Page {
     }
 
     fn exchange(&mut self, state: State) {
+        self.save();
         self.state = state.with_page_state(&self.state);
         self.messages.clear();
         self.timers.clear();
         self.events.retain(ActivityEvent::is_for_page);
     }
 
+    pub(super) fn save(&mut self) {
+        let mut claim = Claim::clone(&self.state.session.claim);
+        let query = to_query_string(&self.state.params())[1..].to_owned();
+        let session = Session::from_log(query.clone(), self.state.session.log_until_now());
+        let inputs = session.moment.inputs.into();
+        let summary = Summary {
+            key: self.now_ms.to_string(),
+            saved_ms: self.now_ms,
+            inputs,
+            query,
+            ..Summary::default()
+        };
+        if self.state.is_spent() {
+            claim.discard(&self.stores);
+        } else if self.keeps_sessions {
+            let session =
+                Session { view: vec![(stored::HAS_STAND_INS.into(), "1".into())], ..session };
+            claim.save(
+                &self.stores,
+                summary,
+                &file::encode(&session, file::UploadPolicy::Reference).text,
+            );
+        }
+        self.state.session.claim = Rc::new(claim);
+    }
+
+    /// Closes the browser, and opens the front page.
+    pub(super) fn next_day(&mut self) {
+        self.save();
+        let stores = Stores { shared: Rc::clone(&self.stores.shared), ..Stores::in_memory() };
+        *self = Page { keeps_sessions: true, ..Page::load(stores, self.now_ms + 86_400_000) };
+        if let Some(LastActivity::Link(link)) = self.learner().last_activity(&self.stores) {
+            self.open(link);
+            self.wait();
+        }
+    }
+
     /// Gives the shown activity a new cluster.
     fn start(&mut self, options: frame::SessionOptions) {
         let params = Params { options, ..(*self.state.session.params).clone() };
+        let owner = self.state.session.claim.owner.clone();
         self.exchange(State { activity: self.state.activity.clone(), ..State::new(params) });
+        self.state.session.claim = Rc::new(Claim::new(owner, None));
         self.events.push_back(Signal::Started { setup_call: None }.into());
     }
 
@@ -299,6 +345,7 @@ impl Page {
 
     /// Types a line. One that starts with `bad` fails, and `bad; LINE` also runs that line.
     pub(super) fn enter(&mut self, line: &str) {
+        Rc::make_mut(&mut self.state.session.claim).has_new_work = true;
         self.exec(line);
         self.deliver();
     }
@@ -393,6 +440,16 @@ impl Page {
                 self.state.session.branches = Rc::new(branches);
                 self.seek(target);
                 self.messages.push_back(FromLab::Ready);
+            }
+            Effect::Continue(key) => {
+                let (summary, _) = stored::read(&self.stores, &key).expect("it is stored");
+                let log = summary.session(&self.stores).expect("it is whole").log_until_moment();
+                let target = SeekTarget { branch: 0, moment: log.end(), plays: true };
+                self.perform(Effect::Replay(Some(Recording {
+                    branches: Branches::from_log(log),
+                    target,
+                })));
+                Rc::make_mut(&mut self.state.session.claim).stored = Some(summary);
             }
             Effect::Request(PageRequest::Open(link)) => self.begin(link, None),
             Effect::End(links) if links.iter().any(|it| self.state.activity.is_named_by(it)) => {

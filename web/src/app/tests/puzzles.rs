@@ -54,7 +54,7 @@ fn a_second_learner_gets_a_fresh_board_a_running_clock_and_their_own_mark() {
         page.show_position(first_wins);
         page.send(AssignmentEvent::HandIn);
         page.send(AssignmentEvent::StartAsNewLearner);
-        assert_eq!(page.stores.read_own(&page.learner().moves_key(PUZZLE)), None);
+        assert_eq!(page.stores.tab.read(&page.learner().moves_key(PUZZLE)), None);
         assert_eq!(work(&page).started_ms, None);
         page.open_puzzle(false);
         assert!(work(&page).started_ms.is_some());

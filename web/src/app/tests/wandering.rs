@@ -16,7 +16,7 @@ use crate::activity::link::Link;
 use crate::activity::puzzle::update::PuzzleEvent;
 use crate::activity::story::update::StoryEvent;
 use crate::activity::{Activity, story};
-use crate::browser::storage::MemoryStorage;
+use crate::browser::storage::Browser;
 use classroom::Outcome;
 use primitives::SplitMix64;
 use std::collections::BTreeSet;
@@ -35,7 +35,7 @@ struct Learner {
 }
 
 struct Visit {
-    shared: Rc<MemoryStorage>,
+    shared: Rc<Browser>,
     /// The current tab first. The learners of the assignment use only one of them.
     tabs: [Page; 2],
     is_assigned: bool,
@@ -68,7 +68,7 @@ impl Visit {
                 self.progress.swap(0, 1);
                 self.drills_passed.swap(0, 1);
             }
-            (6, _) if !self.is_assigned => self.shared.quota_bytes.set((detail == 0).then_some(0)),
+            (6, _) if !self.is_assigned => self.shared.is_full.set(detail == 0),
             (7, shown) => {
                 if !matches!(shown, Activity::Story(_)) {
                     page.open(Link::Story(Default::default()));
@@ -117,6 +117,7 @@ impl Visit {
             }
             _ => {}
         }
+        self.tabs[0].send(crate::activity::learner::LearnerEvent::CatchUp);
         self.tabs[0].wait();
     }
 
@@ -138,7 +139,7 @@ impl Visit {
         self.progress[0] = now;
         let passed = Results::load(&page.stores).passed_count_on(100);
         assert!(passed >= std::mem::replace(&mut self.drills_passed[0], passed));
-        assert!(page.state.page.notices.len() <= 1, "{:?}", page.state.page.notices);
+        assert!(page.state.page.notices.is_empty(), "{:?}", page.state.page.notices);
         if self.is_assigned {
             self.check_marks();
         }
@@ -165,7 +166,7 @@ impl Visit {
 
 fn breaks_a_rule(is_assigned: bool, actions: &[(usize, usize)]) -> bool {
     let wander = || {
-        let shared = Rc::new(MemoryStorage::default());
+        let shared = Rc::new(Browser::default());
         let mut visit = Visit {
             tabs: [(); 2].map(|()| Page::in_browser(shared.clone())),
             shared,

@@ -11,8 +11,8 @@ use crate::app::controller::new_cluster::switch_profile;
 use crate::app::share::open_share;
 use crate::app::share::resume::{render_resume_chip, render_way_back};
 use crate::browser::language::{fill, say};
-use crate::browser::stored::Summary;
 use crate::session::section::Place;
+use crate::session::stored::Summary;
 use crate::widgets::icons::render_logo;
 use crate::widgets::menu::{render_item, render_menu};
 use crate::widgets::render_if;
@@ -123,6 +123,7 @@ fn render_items(props: &Props, release: &NodeRef) -> Html {
                 <div class="menu-group">
                     { render_if(props.offers_new_cluster, || open("door-button", say("New cluster"), Dialog::Start)) }
                     <label>{ say("etcd release") }{ render_release_select(props, release) }</label>
+                    { open("work-button", say("Your work"), Dialog::Work) }
                     { open("snapshot-button", say("Explore a snapshot"), Dialog::Snapshot) }
                 </div>
             }) }

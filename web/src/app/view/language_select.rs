@@ -1,7 +1,6 @@
 //! The menu of languages, for the header and for the story's own page.
 
 use crate::activity::workbench::page::PageEvent;
-use crate::activity::workbench::settings;
 use crate::app::controller::Controller;
 use crate::app::controller::address::update_url;
 use crate::app::controller::handle::ControllerHandle;
@@ -52,7 +51,7 @@ fn switch_language(controller: &Rc<Controller>, code: String) {
     fetch("fetchWords", Some(code.clone().as_str()), move |words| match words {
         Ok(words) => {
             install_translations(&words);
-            settings::write(LANGUAGE_KEY, &code);
+            crate::browser::storage::Stores::of_browser().write(LANGUAGE_KEY, &code);
             clear_url_language(&controller);
             with_second_module(&controller, |controller, code| {
                 (code.switch_course_language)(controller)

@@ -283,6 +283,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { lazy(LazyComponent::Snapshot) }
             { lazy(LazyComponent::StartDialog) }
             { lazy(LazyComponent::Share) }
+            { lazy(LazyComponent::Work) }
             { lazy_if(!has_story, LazyComponent::SeekProgress) }
             { lazy(LazyComponent::CheatSheet) }
         </div>

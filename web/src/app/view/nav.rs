@@ -1,7 +1,6 @@
 //! The navigation between the four places.
 
-use crate::activity::link::Link;
-use crate::app::controller::address::{open_link, open_section};
+use crate::app::controller::address::open_section;
 use crate::app::controller::handle::{ControllerHandle, click_callback};
 use crate::browser::language::say;
 use crate::session::section::{Place, Section};
@@ -12,7 +11,7 @@ pub(crate) fn render_nav(controller: &ControllerHandle, current: Place) -> Html 
         let place = section.map_or(Place::Playground, Section::place);
         let onclick = click_callback(controller, move |controller| match section {
             Some(section) => open_section(controller, section),
-            None => open_link(controller, Link::Playground),
+            None => crate::app::controller::switch::open_playground(controller),
         });
         html! {
             <button

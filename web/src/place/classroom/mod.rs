@@ -13,7 +13,7 @@ use crate::browser::storage::Stores;
 
 use crate::activity::learner::progress::PUZZLE_STEP;
 use crate::activity::workbench::page::{Dialog, PageEvent};
-use crate::activity::workbench::settings;
+
 use crate::browser::language::{fill, say};
 use crate::browser::now_ms;
 use crate::widgets::ByIdentity;
@@ -29,7 +29,6 @@ pub(crate) fn restore_assignment(page: &ActivityHandle) {
     });
     page.send(AssignmentEvent::Restore(linked));
     if active_assignment(page).is_some() {
-        settings::request_persistence();
         page.send(PageRequest::Load(library::INDEX));
         page.send(PageRequest::Load(library::CATALOGUE));
     }

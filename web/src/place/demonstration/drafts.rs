@@ -5,17 +5,17 @@ use crate::browser::storage::Stores;
 use frame::{Block, Inline, Lesson, LessonStep, Question};
 use session_format::demonstration::{Draft, Step, Words};
 
-/// Followed by the time at which the draft was begun, in milliseconds.
-pub(super) const KEY_PREFIX: &str = "etcd-lab.demonstration.";
+pub(super) use crate::activity::learner::work::DEMONSTRATION_PREFIX as KEY_PREFIX;
+
 /// In `sessionStorage`: the key of the draft that the editor has open, or the fragment of a link
 /// that is to become one.
 pub(crate) const OPEN_KEY: &str = "etcd-lab.demonstration-open";
 
 /// The keys and the drafts, newest first. One that this version cannot read stays as it is.
 pub(crate) fn load_all(stores: &Stores) -> Vec<(String, Draft)> {
-    let keys = stores.keys().into_iter().filter(|key| key.starts_with(KEY_PREFIX));
+    let keys = stores.keys_under(KEY_PREFIX);
     let load = |key: String| Some((key.clone(), Draft::parse(&stores.read(&key)?)?));
-    std::collections::BTreeSet::from_iter(keys).into_iter().rev().filter_map(load).collect()
+    keys.into_iter().rev().filter_map(load).collect()
 }
 
 pub(crate) fn words() -> Words {

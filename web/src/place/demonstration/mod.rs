@@ -22,10 +22,10 @@ use crate::browser::storage::Stores;
 use yew::prelude::*;
 
 /// Opens the editor with the draft that has this key, or else with the playground's session.
-fn open_editor(page: &ActivityHandle, key: Option<&str>) {
+pub(crate) fn open_editor(page: &ActivityHandle, key: Option<&str>) {
     match key {
-        Some(key) => Stores::of_browser().write_own(drafts::OPEN_KEY, key),
-        None => Stores::of_browser().remove_own(drafts::OPEN_KEY),
+        Some(key) => Stores::of_browser().tab.write(drafts::OPEN_KEY, key),
+        None => Stores::of_browser().tab.remove(drafts::OPEN_KEY),
     }
     page.send(PageEvent::Open(Dialog::None));
     page.send(Link::Playground);
@@ -39,7 +39,7 @@ pub(crate) fn make_demonstration(page: &ActivityHandle) {
 }
 
 fn close_editor(page: &ActivityHandle) {
-    Stores::of_browser().remove_own(drafts::OPEN_KEY);
+    Stores::of_browser().tab.remove(drafts::OPEN_KEY);
     page.send(PageEvent::EditDemonstration(false));
     page.send(Event::Show(Pane::Cluster));
 }
@@ -52,7 +52,7 @@ pub(crate) fn restore_editor(page: &ActivityHandle) {
     if let Some(fragment) = window.location().hash().ok().filter(|_| is_asked) {
         open_editor(page, Some(fragment.trim_start_matches('#')));
     } else if crate::browser::site::is_reload()
-        && Stores::of_browser().read_own(drafts::OPEN_KEY).is_some()
+        && Stores::of_browser().tab.read(drafts::OPEN_KEY).is_some()
     {
         page.send(PageEvent::EditDemonstration(true));
     }

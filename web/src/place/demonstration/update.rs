@@ -19,8 +19,7 @@ pub(crate) struct Editor {
     pub(crate) is_detached: bool,
     /// The steps as they were before the last deletion or merge.
     pub(crate) undo: Option<Vec<Step>>,
-    /// The storage is full or blocked, so only this tab has the draft.
-    pub(crate) is_unsaved: bool,
+
     /// The editor was opened for a link that holds no demonstration.
     pub(crate) is_link_refused: bool,
 }
@@ -70,7 +69,7 @@ impl Editor {
     /// The draft that this tab had open, or else that of the present session.
     pub(crate) fn open(around: &Surroundings<'_>) -> Editor {
         let mut editor = Editor::default();
-        let event = match around.stores.read_own(OPEN_KEY) {
+        let event = match around.stores.tab.read(OPEN_KEY) {
             Some(key) if key.starts_with(KEY_PREFIX) => EditorEvent::Open(key),
             Some(fragment) => EditorEvent::OpenLink(fragment),
             None => EditorEvent::OpenPresent,
@@ -125,7 +124,7 @@ impl Editor {
         } else if self.draft.steps.is_empty() && self.draft.title.is_empty() {
             around.stores.remove(&self.key);
         } else {
-            self.is_unsaved = !around.stores.write(&self.key, &self.draft.to_text());
+            around.stores.write(&self.key, &self.draft.to_text());
         }
     }
 
@@ -133,7 +132,7 @@ impl Editor {
         let found = load_all(around.stores).into_iter().find(|(key, it)| is_wanted(key, it));
         let (key, draft) =
             found.unwrap_or((format!("{KEY_PREFIX}{}", around.now_ms), Draft::default()));
-        around.stores.write_own(OPEN_KEY, &key);
+        around.stores.tab.write(OPEN_KEY, &key);
         *self =
             Editor { selected: draft.steps.len().checked_sub(1), key, draft, ..Editor::default() };
         self.follow(around.state);

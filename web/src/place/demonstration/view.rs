@@ -184,9 +184,6 @@ fn render_notices(editor: &Editor, session: &SessionFacts, send: &Callback<Edito
                 { say("This browser deletes drafts after seven days without a visit. Keep the link or the \
                     saved lesson.") }
             </p>
-            <p class="callout warn" hidden={!editor.is_unsaved}>
-                { say("The browser's storage is full or blocked, so only this tab has the draft.") }
-            </p>
         </>
     }
 }

@@ -84,7 +84,8 @@ fn close_later(window: &Window) -> Option<()> {
     let close: Function = Reflect::get(window, &"close".into()).ok()?.unchecked_into();
     let close: Function = close.bind0(window).unchecked_into();
     let timer = window.set_timeout_with_callback_and_timeout_and_arguments_0(&close, RELOAD_MS_MAX);
-    Stores::of_browser().tab.write(CLOSE_TIMER_KEY, &timer.ok()?.to_string()).then_some(())
+    Stores::of_browser().tab.write(CLOSE_TIMER_KEY, &timer.ok()?.to_string());
+    Some(())
 }
 
 /// Opens the pop-up and gives it the page's style sheets.

@@ -1,38 +1,55 @@
 //! The command history, oldest first, for the arrow keys, Ctrl-R and suggestions.
+//!
+//! Each visit stores its own lines under a key of its own, so two tabs keep each other's.
 
-/// Limits on the number of lines and on their total bytes.
-const LINES_MAX: usize = 1000;
-const BYTES_MAX: usize = 512 * 1024;
-/// Limits on the saved history: the bytes of one line, and the total bytes.
-const SAVED_LINE_BYTES_MAX: usize = 2048;
-const SAVED_BYTES_MAX: usize = 64 * 1024;
+use crate::browser::storage::Stores;
+
+pub(crate) const HISTORY_PREFIX: &str = "etcd-lab.history";
 /// Separates entries in storage, since an entry may contain newlines.
-const SEPARATOR: char = '\u{1e}';
+const SEPARATOR: &str = "\u{1e}";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct History {
     lines: Vec<String>,
-    bytes: usize,
+    /// The key for the lines from the index `own_from` on.
+    key: String,
+    own_from: usize,
 }
 
 impl History {
+    /// The lines of all earlier visits. `visit` must sort after theirs.
+    pub(crate) fn load(stores: &Stores, owner: &str, visit: &str) -> History {
+        let prefix = format!("{owner}{HISTORY_PREFIX}");
+        let mut history = History { key: format!("{prefix}.{visit}"), ..History::default() };
+        for text in stores.keys_under(&prefix).iter().filter_map(|key| stores.read(key)) {
+            text.split(SEPARATOR).for_each(|line| history.push(line));
+        }
+        History { own_from: history.lines.len(), ..history }
+    }
+
+    pub(crate) fn is_of(&self, owner: &str) -> bool {
+        self.key.strip_prefix(owner).is_some_and(|it| it.starts_with(HISTORY_PREFIX))
+    }
+
+    pub(crate) fn save(&self, stores: &Stores) {
+        let own = self.lines[self.own_from..].iter().filter(|it| !it.contains(SEPARATOR));
+        let text = Vec::from_iter(own.map(String::as_str)).join(SEPARATOR);
+        if !text.is_empty() {
+            stores.write(&self.key, &text);
+        }
+    }
+
     /// Adds a line, unless it is blank or repeats the newest one.
     pub(crate) fn push(&mut self, line: &str) {
-        if line.trim().is_empty() || self.lines.last().is_some_and(|newest| newest == line) {
-            return;
-        }
-        self.bytes += line.len();
-        self.lines.push(line.to_owned());
-        while self.lines.len() > LINES_MAX || (self.bytes > BYTES_MAX && self.lines.len() > 1) {
-            self.bytes -= self.lines.remove(0).len();
+        if !line.trim().is_empty() && self.lines.last().is_none_or(|newest| newest != line) {
+            self.lines.push(line.to_owned());
         }
     }
 
     /// Adds a line in place of the newest one, if that is `old`.
     pub(crate) fn replace(&mut self, old: &str, line: &str) {
-        if self.lines.pop_if(|newest| newest == old).is_some() {
-            self.bytes -= old.len();
-        }
+        self.lines.pop_if(|newest| newest == old);
+        self.own_from = self.own_from.min(self.lines.len());
         self.push(line);
     }
 
@@ -51,30 +68,6 @@ impl History {
         let rest = |line: &'_ str| !line.contains('\n') && line.len() > text.len();
         let found = self.lines.iter().rev().find(|line| line.starts_with(text) && rest(line))?;
         Some(&found[text.len()..])
-    }
-
-    /// Serialises the newest lines that fit the storage limits.
-    pub(crate) fn to_storage(&self) -> String {
-        let fits = |line: &&String| line.len() <= SAVED_LINE_BYTES_MAX && !line.contains(SEPARATOR);
-        let mut remaining_bytes = SAVED_BYTES_MAX;
-        let kept = self.lines.iter().rev().filter(fits).take_while(|line| {
-            let needed = line.len() + 1;
-            let enough = needed <= remaining_bytes;
-            remaining_bytes = remaining_bytes.saturating_sub(needed);
-            enough
-        });
-        let mut kept: Vec<&str> = kept.map(String::as_str).collect();
-        kept.reverse();
-        kept.join("\u{1e}")
-    }
-
-    /// Parses the output of [`History::to_storage`]. Any other text is also accepted as lines.
-    pub(crate) fn from_storage(text: &str) -> History {
-        let mut history = History::default();
-        for line in text.split(SEPARATOR).filter(|line| line.len() <= SAVED_LINE_BYTES_MAX) {
-            history.push(line);
-        }
-        history
     }
 }
 
@@ -100,35 +93,21 @@ mod tests {
     }
 
     #[test]
-    fn the_history_stays_within_its_limits() {
-        let mut history = History::default();
-        for number in 0..LINES_MAX + 5 {
-            history.push(&number.to_string());
+    fn two_tabs_keep_each_others_lines_without_a_limit_and_an_attempt_has_its_own() {
+        let stores = Stores::in_memory();
+        stores.write(HISTORY_PREFIX, "old\u{1e}two\nlines");
+        let mut tabs = [("", "1"), ("", "2"), ("attempt ", "3")]
+            .map(|(owner, visit)| History::load(&stores, owner, visit));
+        let long = "x".repeat(100_000);
+        for (tab, line) in [(0, "a"), (1, "b"), (2, "solution"), (0, long.as_str())] {
+            tabs[tab].push(line);
+            tabs[tab].save(&stores);
         }
-        assert_eq!((history.len(), history.nth_newest(1)), (LINES_MAX, Some("1004")));
-        for number in 0..20 {
-            history.push(&format!("{number}{}", "\u{e9}".repeat(50_000)));
-        }
-        assert!(history.lines.iter().map(String::len).sum::<usize>() <= BYTES_MAX);
-        assert_eq!(history.lines.iter().map(String::len).sum::<usize>(), history.bytes);
-        let huge = "x".repeat(BYTES_MAX * 2);
-        history.push(&huge);
-        assert_eq!(history.lines, [huge], "the newest line always stays");
-    }
+        assert_eq!(History::load(&stores, "", "4").lines, ["old", "two\nlines", "a", &long, "b"]);
+        assert_eq!(History::load(&stores, "attempt ", "4").lines, ["solution"]);
 
-    #[test]
-    fn storage_brings_lines_back_and_leaves_the_long_ones_out() {
-        let long = "x".repeat(SAVED_LINE_BYTES_MAX + 1);
-        let before = history(&["a b", "two\nlines", &long, "odd\u{1e}one", "\u{e9}"]);
-        let after = History::from_storage(&before.to_storage());
-        assert_eq!(after.lines, ["a b", "two\nlines", "\u{e9}"]);
-        let mut many = History::default();
-        for number in 0..1000 {
-            many.push(&format!("{number:0>200}"));
-        }
-        let stored = many.to_storage();
-        assert!(stored.len() <= SAVED_BYTES_MAX && stored.len() > SAVED_BYTES_MAX / 2);
-        assert!(stored.ends_with("999"), "the newest are kept");
-        assert_eq!(History::from_storage("").len(), 0);
+        (0..5_000).for_each(|number| tabs[1].push(&number.to_string()));
+        tabs[1].save(&stores);
+        assert_eq!(History::load(&stores, "", "4").len(), 5_005);
     }
 }

@@ -14,7 +14,7 @@ mod search;
 mod words;
 
 use buffer::Buffer;
-pub(crate) use history::History;
+pub(crate) use history::{HISTORY_PREFIX, History};
 pub(crate) use keys::Key;
 use keys::{Command, Motion};
 use search::Search;

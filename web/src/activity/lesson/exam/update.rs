@@ -14,6 +14,7 @@ use crate::activity::update::Effect;
 use crate::activity::workbench::Workbench;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::fill;
+use crate::session::params::Params;
 use crate::session::params::to_query_string;
 use crate::session::query::Membership;
 use crate::widgets::ByIdentity;
@@ -45,7 +46,6 @@ pub(crate) enum ExamEvent {
     HandIn(usize),
     /// Hands in without asking.
     TimeUp,
-    Retake,
     /// Grading goes on, if it can.
     Poll,
     /// The conductor has recorded all inputs that were sent before.
@@ -90,7 +90,7 @@ pub(crate) fn update(update: &mut LessonUpdate<'_>, event: ExamEvent) {
     match event {
         ExamEvent::Start => {
             update_attempt(update, &task, &mut |it| _ = it.started_ms.get_or_insert(now_ms));
-            update.push(Effect::Persist);
+
             update.push(Effect::FocusConsole);
         }
         ExamEvent::SwitchTask(at) if at != task.position && at < task.exam.tasks.len() => {
@@ -103,12 +103,6 @@ pub(crate) fn update(update: &mut LessonUpdate<'_>, event: ExamEvent) {
         ExamEvent::UndoReset => undo_reset(update, &task),
         ExamEvent::HandIn(unfinished) => confirm_hand_in(update, unfinished),
         ExamEvent::TimeUp => begin_grading(update, &task, Next::Result(now_ms)),
-        ExamEvent::Retake => {
-            let link = Link::exam(task.exam.id.clone(), task.seed);
-            place(update, &task).delete();
-            update.push(Effect::End(vec![link.clone()]));
-            update.open(link);
-        }
         ExamEvent::Poll => grade(update, &task),
         ExamEvent::Flushed => set_stage(update, Stage::Check),
     }
@@ -139,12 +133,9 @@ fn update_attempt(
     task: &TaskRef,
     change: &mut dyn FnMut(&mut Attempt),
 ) -> Rc<Attempt> {
-    let (attempt, is_durable) = place(update, task).update(change);
+    let attempt = place(update, task).update(change);
     if let Some(known) = update.learner().exam.attempt.clone().filter(|known| **known == attempt) {
         return known.0;
-    }
-    if !is_durable {
-        update.warn_about_work_in_tab();
     }
 
     let attempt = Rc::new(attempt);
@@ -178,7 +169,7 @@ pub(crate) fn on_started(update: &mut LessonUpdate<'_>) {
 }
 
 /// Replays the task's recorded session. Returns false if it has none.
-pub(crate) fn replay_task(update: &mut LessonUpdate<'_>) -> bool {
+fn replay_task(update: &mut LessonUpdate<'_>) -> bool {
     let Some(task) = update.learning().exam.task.clone() else { return false };
     let attempt = place(update, &task).load();
     let Some(recording) = attempt.tasks[task.position].session.clone() else { return false };
@@ -188,9 +179,30 @@ pub(crate) fn replay_task(update: &mut LessonUpdate<'_>) -> bool {
         discard_recording(update, &task);
         return false;
     };
+
     session.view.push(("plays".into(), "1".into()));
     update.learner_mut().exam.replayed = Some(recording.as_str().into());
     update.push(Effect::OpenRecording(Link::lesson(task.lesson_id()), session));
+    true
+}
+
+/// Like [`replay_task`], but prefers a stored session with the recorded inputs, because that has the
+/// uploads and the panes.
+pub(crate) fn continue_task(update: &mut LessonUpdate<'_>) -> bool {
+    let Some(task) = update.learning().exam.task.clone() else { return false };
+    let recording = place(update, &task).load().tasks[task.position].session.clone();
+    let recording = recording.and_then(|it| session_format::decode(&it).session);
+    let recorded = recording.and_then(|it| hash_prefixes(&it.branches[0].log.inputs).last());
+    let has_them = |(_, it): &(_, Session)| {
+        hash_prefixes(&it.branches[it.current].log.inputs).any(|it| Some(it) == recorded)
+    };
+    let is_its = |it: &Params| it.lesson.as_ref().is_some_and(|it| it.lesson == task.lesson_id());
+    let stored = update.stored_sessions(is_its).find(has_them);
+    let Some((summary, _)) = stored else { return replay_task(update) };
+
+    let learner = Rc::clone(&update.state.page.learner);
+    update.learning_mut().begin_run(0, true, &learner);
+    update.push(Effect::Continue(summary.key));
     true
 }
 
@@ -329,7 +341,7 @@ fn undo_reset(update: &mut LessonUpdate<'_>, task: &TaskRef) {
             attempt.tasks[task.position] = before.1.clone();
         }
     });
-    replay_task(update);
+    continue_task(update);
 }
 
 /// Lets the cluster settle first, so that a correct solution also counts if it needs time.

@@ -151,10 +151,10 @@ pub(super) fn Whiteboard(Props { page }: &Props) -> Html {
         Drawing::new(&js_sys::decode_uri_component(&encoded).map_or(encoded, String::from))
     });
     // The class must not see the answers after a reload either.
-    let is_hidden = use_state_eq(|| Stores::of_browser().read_own(HIDDEN_KEY).is_some());
+    let is_hidden = use_state_eq(|| Stores::of_browser().tab.read(HIDDEN_KEY).is_some());
     use_effect_with(*is_hidden, |is_hidden| match is_hidden {
-        true => Stores::of_browser().write_own(HIDDEN_KEY, "1"),
-        false => Stores::of_browser().remove_own(HIDDEN_KEY),
+        true => Stores::of_browser().tab.write(HIDDEN_KEY, "1"),
+        false => Stores::of_browser().tab.remove(HIDDEN_KEY),
     });
     let is_asking = use_state_eq(|| false);
     // A presentation has the logs, their tools and one answer.

@@ -2,6 +2,7 @@
 
 use super::{Course, render_disclaimer};
 use crate::activity::handle::ActivityHandle;
+use crate::activity::learner::work::ASSIGN_FORM_KEY;
 use crate::browser::files::download;
 use crate::browser::language;
 use crate::browser::language::{fill, say};
@@ -15,9 +16,6 @@ use classroom::{Assignment, ITEMS_MAX, Item, LIMIT_MINUTES_MAX, TITLE_CHARS_MAX,
 use session_format::lesson_link;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
-
-/// In `sessionStorage`, so that a reload keeps the form.
-const DRAFT_KEY: &str = "etcd-lab.assign";
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct Props {
@@ -119,7 +117,7 @@ impl Reducible for Draft {
     fn reduce(self: std::rc::Rc<Self>, change: DraftEdit) -> std::rc::Rc<Self> {
         let mut draft = (*self).clone();
         change(&mut draft);
-        Stores::of_browser().write_own(DRAFT_KEY, &draft.to_text());
+        Stores::of_browser().write(ASSIGN_FORM_KEY, &draft.to_text());
         draft.into()
     }
 }
@@ -132,7 +130,7 @@ pub(super) fn AssignPage(props: &Props) -> Html {
             seed: practice::drawing_seed(crate::browser::random_seed()).to_string(),
             ..Draft::default()
         };
-        draft.restore(&Stores::of_browser().read_own(DRAFT_KEY).unwrap_or_default())
+        draft.restore(&Stores::of_browser().read(ASSIGN_FORM_KEY).unwrap_or_default())
     });
     use_effect_with(props.question.clone(), {
         let draft = draft.dispatcher();

@@ -10,6 +10,7 @@ use crate::activity::learner::assignment::{ActiveAssignment, AssignmentEvent};
 use crate::activity::link::Link;
 use crate::activity::workbench::library::Library;
 use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::browser::fetch::read_chosen_file;
 use crate::browser::files::{download, write_clipboard};
 use crate::browser::language::{fill, say};
 use crate::browser::now_ms;
@@ -176,7 +177,7 @@ fn render_sheet(
                 }
             </p>
             { render_hand_in(
-                page,
+                props,
                 active,
                 submission,
                 props.is_grading || ungraded_assigned_exam(page).is_some(),
@@ -189,7 +190,7 @@ fn render_sheet(
                 <button
                     class="link-like"
                     hidden={work.started_ms.is_none()}
-                    title={say("The work so far stays on this computer, under its name.")}
+                    title={say("The work so far stays on this computer.")}
                     data-testid="assignment-new-learner"
                     onclick={page.on_click(|it| it.send(AssignmentEvent::StartAsNewLearner))}
                 >
@@ -278,11 +279,13 @@ fn render_row(
 }
 
 fn render_hand_in(
-    page: &ActivityHandle,
+    props: &Props,
     active: &ActiveAssignment,
     submission: &Submission,
     is_grading: bool,
 ) -> Html {
+    let page = &props.page;
+    let classroom = &props.learner.classroom;
     let work = &active.work;
     let is_exam = active.assignment.exam().is_some();
     let rename = {
@@ -323,6 +326,7 @@ fn render_hand_in(
                     key={submission.to_code()}
                     page={page.clone()}
                     submission={submission.clone()}
+                    is_owed={classroom.owes_file}
                 />
             }
         }
@@ -342,7 +346,9 @@ fn render_hand_in(
                         maxlength={NAME_CHARS_MAX.to_string()}
                         value={name}
                         data-testid="assignment-name"
+                        readonly={!classroom.may_change_work()}
                         oninput={rename}
+                        onchange={page.callback(AssignmentEvent::Named)}
                     />
                 </label>
                 <button
@@ -353,7 +359,7 @@ fn render_hand_in(
                 >
                     { say("Hand in") }
                 </button>
-                <span hidden={is_exam || !work.can_reopen(now_ms())}>
+                <span hidden={is_exam || !work.can_reopen(now_ms()) || !classroom.may_change_work()}>
                     { render_button(page, say("Reopen the assignment"), "", "assignment-reopen", reopen) }
                 </span>
             </div>
@@ -367,28 +373,41 @@ struct EarlierProps {
     page: ActivityHandle,
 }
 
-/// Finds a learner's work by name, without showing the names of others.
+/// Finds a learner's work by name, without showing the names of others, or by its result.
 #[component]
 fn EarlierWork(props: &EarlierProps) -> Html {
     let field = use_node_ref();
     let is_unknown = use_state(|| false);
+    let find = {
+        let page = props.page.clone();
+        let is_unknown = is_unknown.clone();
+        Callback::from(move |text: String| {
+            let stores = Stores::of_browser();
+            let found = active_assignment(&page).and_then(|it| {
+                let unlocked = it.find_by_result(&stores, &text).map(AssignmentEvent::Unlock);
+                unlocked
+                    .or_else(|| it.find_learner(&stores, &text).map(AssignmentEvent::ContinueAs))
+            });
+            is_unknown.set(found.is_none());
+            found.into_iter().for_each(|event| page.send(event));
+        })
+    };
     // Enter clicks the button too. A sandboxed frame would block the form's own submission.
     let onclick = {
-        let page = props.page.clone();
         let field = field.clone();
-        let is_unknown = is_unknown.clone();
-        move |event: MouseEvent| {
+        find.reform(move |event: MouseEvent| {
             event.prevent_default();
-            let Some(field) = field.cast::<HtmlInputElement>() else { return };
-            let active = active_assignment(&page);
-            let found =
-                active.and_then(|it| it.find_learner(&Stores::of_browser(), &field.value()));
-            is_unknown.set(found.is_none());
-            if let Some(learner) = found {
-                page.send(AssignmentEvent::ContinueAs(learner));
-                field.set_value("");
-            }
-        }
+            let field = field.cast::<HtmlInputElement>();
+            let text = field.as_ref().map(HtmlInputElement::value).unwrap_or_default();
+            field.inspect(|it| it.set_value(""));
+            text
+        })
+    };
+    let onchange = move |event: Event| {
+        let find = find.clone();
+        read_chosen_file(&event, classroom::FILE_BYTES_MAX, move |text| {
+            find.emit(text.unwrap_or_default())
+        });
     };
     html! {
         <details class="earlier-work">
@@ -397,7 +416,7 @@ fn EarlierWork(props: &EarlierProps) -> Html {
             </summary>
             <form class="hand-in-name">
                 <label class="field">
-                    { say("The name that you entered, if any") }
+                    { say("Your name, or your result code if you have handed in") }
                     <input
                         ref={field}
                         type="text"
@@ -406,9 +425,16 @@ fn EarlierWork(props: &EarlierProps) -> Html {
                     />
                 </label>
                 <button data-testid="assignment-earlier-open" {onclick}>{ say("Show my work") }</button>
+                <label class="file">
+                    { say("Open result file") }
+                    <input type="file" data-testid="assignment-earlier-file" {onchange} />
+                </label>
             </form>
             <p class="hint" role="status">
-                { is_unknown.then(|| say("There is no other work with this name on this computer.")) }
+                { is_unknown.then(|| {
+                    say("No work on this computer matches. After handing in, only your result file or \
+                        its code opens it.")
+                }) }
             </p>
         </details>
     }
@@ -418,6 +444,8 @@ fn EarlierWork(props: &EarlierProps) -> Html {
 struct CodeProps {
     page: ActivityHandle,
     submission: Submission,
+    /// The file is saved without a click.
+    is_owed: bool,
 }
 
 /// Without a clipboard API, the copy button only selects the code.
@@ -427,6 +455,7 @@ fn ResultCode(props: &CodeProps) -> Html {
     let is_copied = use_state(|| false);
     let code = props.submission.to_code();
     let submission = props.submission.clone();
+    let saved = props.page.callback(AssignmentEvent::Saved);
     let copy = {
         let code = code.clone();
         let field = field.clone();
@@ -437,7 +466,16 @@ fn ResultCode(props: &CodeProps) -> Html {
             write_clipboard(&code, move |is_written| is_copied.set(is_written));
         }
     };
-    let save = move |_| _ = download(&submission.file_name(), submission.to_file().as_bytes());
+    let save = saved
+        .reform(move |()| _ = download(&submission.file_name(), submission.to_file().as_bytes()));
+    use_effect_with(props.is_owed, {
+        let save = save.clone();
+        move |is_owed| {
+            if *is_owed {
+                save.emit(());
+            }
+        }
+    });
     html! {
         <div class="result-code">
             <textarea
@@ -450,7 +488,7 @@ fn ResultCode(props: &CodeProps) -> Html {
                 data-testid="assignment-code"
             />
             <div class="verbs">
-                <button class="primary" data-testid="assignment-save" onclick={save}>
+                <button class="primary" data-testid="assignment-save" onclick={save.reform(drop)}>
                     { say("Download result file") }
                 </button>
                 <button aria-live="polite" data-testid="assignment-copy" onclick={copy}>
@@ -477,8 +515,14 @@ fn Clock(props: &ClockProps) -> Html {
     let work = &props.active.work;
     let redraw = use_force_update();
     let is_running = work.started_ms.is_some() && work.ended_ms.is_none();
+    let tick = props.page.callback(crate::activity::learner::LearnerEvent::Tick);
     use_effect_with(is_running, move |is_running| {
-        let interval = is_running.then(|| Interval::new(1000, move || redraw.force_update()));
+        let interval = is_running.then(|| {
+            Interval::new(1000, move || {
+                tick.emit(());
+                redraw.force_update();
+            })
+        });
         move || drop(interval)
     });
     let remaining_s =

@@ -79,6 +79,7 @@ pub(crate) fn render_teacher_pages(
                 page={page.clone()}
                 course={Course::new(&state.page.library)}
                 open={shown == Some(Section::Results)}
+                revision={state.page.learner.revision}
                 takes_drops={is_teaching}
             />
         </div>

@@ -5,9 +5,11 @@ use super::answers::{Lessons, use_lessons};
 use super::table::Tables;
 use super::{Course, render_disclaimer};
 use crate::activity::handle::ActivityHandle;
+use crate::activity::learner::work::CLASS_RESULTS_KEY;
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::files::{collect_files, download, drag_data};
 use crate::browser::language::{fill, say};
+use crate::browser::storage::Stores;
 use crate::place::classroom::display_title;
 use crate::place::library::course::{is_lesson_archive, open_preview};
 use crate::place::library::view::render_head;
@@ -24,12 +26,9 @@ use draw::wording::ellipsise;
 use gloo::events::{EventListener, EventListenerOptions};
 use js_sys::Uint8Array;
 use std::rc::Rc;
-use web_sys::{File, HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement, Storage};
+use web_sys::{File, HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
 use yew::platform::spawn_local;
 use yew::prelude::*;
-
-/// In `sessionStorage`, so that a reload keeps pasted codes, but names do not outlive the tab.
-const STORAGE_KEY: &str = "etcd-lab.results";
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
@@ -38,6 +37,7 @@ pub(super) struct Props {
     pub(super) open: bool,
     /// The Teach page is shown, so a drop anywhere opens the dialog.
     pub(super) takes_drops: bool,
+    pub(super) revision: u32,
 }
 
 #[derive(Clone, Default)]
@@ -52,18 +52,28 @@ pub(super) enum Action {
     /// An index into [`Collection::assignments`].
     Choose(usize),
     Clear,
+    Refresh,
 }
 
 impl Reducible for Inbox {
     type Action = Action;
 
     fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
-        let mut inbox = (*self).clone();
+        // Another tab may have changed the results.
+        let is_stale =
+            Stores::of_browser().read(CLASS_RESULTS_KEY).unwrap_or_default() != self.to_text();
+        let mut inbox = if is_stale {
+            Inbox { chosen: self.chosen.clone(), ..Inbox::load() }
+        } else {
+            (*self).clone()
+        };
         match action {
+            Action::Refresh if is_stale => return inbox.into(),
+            Action::Refresh => return self,
             Action::Add(added) => inbox.collection.entries.extend(added.entries),
             Action::Paste(text) => {
                 let source = |number: usize| fill("Pasted text {0}", &[&number]);
-                let entries = &self.collection.entries;
+                let entries = inbox.collection.entries.clone();
                 let is_free = |name: &String| {
                     entries
                         .iter()
@@ -78,7 +88,7 @@ impl Reducible for Inbox {
             }
             Action::Clear => inbox = Inbox::default(),
         }
-        inbox.store();
+        Stores::of_browser().write(CLASS_RESULTS_KEY, &inbox.to_text());
         inbox.into()
     }
 }
@@ -88,21 +98,16 @@ impl Inbox {
         self.collection.table(self.chosen.as_ref())
     }
 
-    fn storage() -> Option<Storage> {
-        web_sys::window()?.session_storage().ok()?
-    }
-
-    /// Writes one line for each readable result: its code and its source.
-    fn store(&self) -> Option<()> {
+    /// One line for each readable result: its code and its source.
+    fn to_text(&self) -> String {
         let lines = self.collection.entries.iter().filter_map(|(source, result)| {
             Some(format!("{} {source}\n", result.as_ref().ok()?.to_code()))
         });
-        Inbox::storage()?.set_item(STORAGE_KEY, &lines.collect::<String>()).ok()
+        lines.collect()
     }
 
     fn load() -> Inbox {
-        let text =
-            Inbox::storage().and_then(|it| it.get_item(STORAGE_KEY).ok()?).unwrap_or_default();
+        let text = Stores::of_browser().read(CLASS_RESULTS_KEY).unwrap_or_default();
         let mut inbox = Inbox::default();
         for (code, source) in text.lines().filter_map(|line| line.split_once(' ')) {
             inbox.collection.add(source, code.as_bytes());
@@ -114,6 +119,10 @@ impl Inbox {
 #[component]
 pub(super) fn Results(props: &Props) -> Html {
     let inbox = use_reducer(Inbox::load);
+    use_effect_with(props.revision, {
+        let inbox = inbox.dispatcher();
+        move |_| inbox.dispatch(Action::Refresh)
+    });
     use_effect_with(props.open || props.takes_drops, {
         let page = props.page.clone();
         let inbox = inbox.dispatcher();

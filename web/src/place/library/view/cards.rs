@@ -139,9 +139,9 @@ impl Listing<'_> {
                 .progress
                 .incident_outcome(&id)
                 .is_some_and(|done| done != StepOutcome::Skipped),
-            onclick: self.page.on_click(move |page| {
-                page.send(Link::incident(id.clone(), crate::browser::random_seed()))
-            }),
+            onclick: self
+                .page
+                .on_click(move |page| page.send(LearnerEvent::BeginIncident(id.clone()))),
             ..Card::default()
         }
         .render()
@@ -209,10 +209,11 @@ onclick: self.page.on_click(|it| it.send(Link::Puzzle(DRILL.into()))),
             let matches = |it: &Attempt| it.exam == exam.id && it.is_running() == is_running;
             exam_store::latest(&Stores::of_browser(), &matches)
         };
-        let score = latest(false).map(|attempt| attempt.with_tasks_of(exam).score());
-        let running_seed = latest(true).map(|attempt| attempt.seed);
+        let score = latest(false)
+            .map(|attempt| attempt.clone().with_tasks_of(&exam.drawn(attempt.seed)).score());
+        let last = latest(true).or_else(|| latest(false)).map(std::rc::Rc::new);
         facts.extend(score.map(|score| fill("last result: {0}%", &[&score])));
-        facts.extend(running_seed.map(|_| fill("in progress", &[])));
+        facts.extend(latest(true).map(|_| fill("in progress", &[])));
         let id = exam.id.clone();
         Card {
             testid: format!("library-exam-{id}"),
@@ -221,8 +222,8 @@ onclick: self.page.on_click(|it| it.send(Link::Puzzle(DRILL.into()))),
             title: text.title,
             facts,
             is_done: score.is_some_and(|score| score >= exam.pass_percent.into()),
-            onclick: self.page.on_click(move |page| match running_seed {
-                Some(seed) => page.send(Link::exam(id.clone(), seed)),
+            onclick: self.page.on_click(move |page| match last.clone() {
+                Some(attempt) => page.send(LearnerEvent::OpenAttempt(attempt)),
                 None => page.send(LearnerEvent::BeginExam(id.clone())),
             }),
             ..Card::default()

@@ -1,10 +1,10 @@
 //! The page Lessons: the learner's home, then all paths and tracks with their filters.
 
-use super::progress_file::render_progress_file;
 use super::{Listing, render_head, render_row};
 use crate::browser::language::{fill, say};
 use crate::place::library::choose_lesson;
 use crate::place::library::update_library;
+use crate::place::work::file::ProgressFile;
 use crate::widgets::text::render_translated;
 use draw::library::Path;
 use draw::texts;
@@ -63,7 +63,9 @@ impl Listing<'_> {
         let next = self.course().next_among(&cards).map(|card| card.id.as_str());
         html! {
             <div key="lessons">
-                { render_head(say("Lessons"), "".into(), render_progress_file(self.page, self.learner, self.library)) }
+                { render_head(say("Lessons"), "".into(), html! {
+                    <ProgressFile page={self.page.clone()} learner={self.learner} library={self.library} />
+                }) }
                 { self.render_home() }
                 <div class="library-subhead" data-testid="library-head">
                     <h2>{ say("All lessons") }</h2>

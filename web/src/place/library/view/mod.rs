@@ -4,7 +4,7 @@ pub(crate) mod cards;
 pub(crate) mod home;
 mod lessons;
 mod lists;
-mod progress_file;
+
 mod scenarios;
 mod teach;
 
@@ -115,8 +115,8 @@ struct Props {
 /// Everything that the lists and cards are drawn from.
 struct Listing<'l> {
     page: &'l ActivityHandle,
-    learner: &'l Learner,
-    library: &'l Library,
+    learner: &'l Rc<Learner>,
+    library: &'l Rc<Library>,
     index: &'l LessonIndex,
     contents: &'l Contents,
     language: String,

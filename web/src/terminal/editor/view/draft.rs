@@ -6,9 +6,7 @@ use crate::session::state::SessionState;
 use crate::terminal::editor::OpenFile;
 use frame::session::RecordedInput;
 
-const KEY_PREFIX: &str = "etcd-lab.draft.";
-/// Older drafts belong to sessions that were abandoned with an editor open.
-const DRAFTS_MAX: usize = 16;
+pub(crate) const DRAFT_PREFIX: &str = "etcd-lab.draft.";
 
 /// The place of one editor's unsaved text. The value is a line with the time, and then the text.
 pub(super) struct Draft {
@@ -25,7 +23,12 @@ impl Draft {
         let is_line = |(_, input): &(u32, &RecordedInput)| input.what.command().is_some();
         let time_us = lines.filter(is_line).last().map_or(0, |(_, input)| input.time_us);
         let OpenFile { host, edit, path, .. } = file;
-        Draft { key: format!("{KEY_PREFIX}{} {time_us} {host} {edit} {path}", log.options.seed) }
+        Draft {
+            key: format!(
+                "{}{DRAFT_PREFIX}{} {time_us} {host} {edit} {path}",
+                state.claim.owner, log.options.seed
+            ),
+        }
     }
 
     pub(super) fn load(&self) -> Option<String> {
@@ -33,20 +36,23 @@ impl Draft {
         Some(value.split_once('\n')?.1.into())
     }
 
-    /// Returns whether the text outlives the tab.
-    pub(super) fn save(&self, text: &str) -> bool {
-        let stores = Stores::of_browser();
-        let keys: Vec<_> =
-            stores.shared.keys().into_iter().filter(|key| key.starts_with(KEY_PREFIX)).collect();
-        if keys.len() > DRAFTS_MAX {
-            // The values begin with times of equal length.
-            let oldest = keys.iter().min_by_key(|key| stores.shared.read(key));
-            oldest.inspect(|key| stores.remove(key));
+    pub(super) fn save(&self, text: &str) {
+        if self.load().as_deref() != Some(text) {
+            Stores::of_browser().write(&self.key, &format!("{}\n{text}", now_ms()));
         }
-        stores.write(&self.key, &format!("{}\n{text}", now_ms()))
     }
 
     pub(super) fn delete(&self) {
         Stores::of_browser().remove(&self.key);
     }
+}
+
+/// The keys of the unsaved texts in a session of the visitor's own.
+pub(crate) fn drafts_of(stores: &Stores, session: &session_format::Session) -> Vec<String> {
+    let prefix = format!("{DRAFT_PREFIX}{} ", session.branches[0].log.options.seed);
+    let is_its = |key: &String| {
+        let time_us = key[prefix.len()..].split(' ').next().and_then(|it| it.parse().ok());
+        session.branches.iter().flat_map(|it| &it.log.inputs).any(|it| Some(it.time_us) == time_us)
+    };
+    stores.keys_under(&prefix).into_iter().filter(is_its).collect()
 }

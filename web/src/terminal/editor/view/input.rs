@@ -19,7 +19,11 @@ pub(super) struct Listeners {
     handle: Handle,
     _events: Vec<EventListener>,
     _size: SizeObserver,
+    _saver: gloo::timers::callback::Interval,
 }
+
+/// A browser that crashes gives no notice.
+const DRAFT_INTERVAL_MS: u32 = 1_000;
 
 impl Drop for Listeners {
     fn drop(&mut self) {
@@ -56,8 +60,8 @@ pub(super) fn listen(handle: &Handle) -> Option<Listeners> {
         (&window, "keydown", InputHandler::on_key_down),
         (&window, "keyup", InputHandler::on_key_up),
         (&window, "beforeunload", InputHandler::on_before_unload),
-        (&window, "pagehide", |input, _| _ = input.handle.store_draft()),
-        (&window, "visibilitychange", |input, _| _ = input.handle.store_draft()),
+        (&window, "pagehide", |input, _| input.handle.store_draft()),
+        (&window, "visibilitychange", |input, _| input.handle.store_draft()),
         (&field, "beforeinput", InputHandler::on_before_input),
         (&field, "input", InputHandler::on_input),
         (&field, "change", InputHandler::on_input),
@@ -82,7 +86,10 @@ pub(super) fn listen(handle: &Handle) -> Option<Listeners> {
     // The probe changes its size when the font has loaded.
     let nodes = [&handle.nodes.screen, &handle.nodes.probe];
     let size = SizeObserver::new(&nodes, move || input.handle.resize());
-    Some(Listeners { handle: handle.clone(), _events: events.into(), _size: size })
+    let saved = handle.clone();
+    let saver =
+        gloo::timers::callback::Interval::new(DRAFT_INTERVAL_MS, move || saved.store_draft());
+    Some(Listeners { handle: handle.clone(), _events: events.into(), _size: size, _saver: saver })
 }
 
 fn event_property(event: &Event, name: &str) -> JsValue {
@@ -212,10 +219,9 @@ impl InputHandler {
         }
     }
 
-    /// A page cannot intercept Ctrl-W, but it can make the browser ask before closing the tab. It
-    /// also asks if unsaved text cannot be stored.
+    /// A page cannot intercept Ctrl-W, but it can make the browser ask before closing the tab.
     fn on_before_unload(&self, event: &Event) {
-        if !self.handle.store_draft() || self.is_ctrl_down.get() {
+        if self.is_ctrl_down.get() {
             event.prevent_default();
         }
     }

@@ -4,7 +4,7 @@
 //! that screen: it has the focus, and holds the file's text for screen readers and programs. On
 //! touch screens it is visible instead, as a plain editor.
 
-mod draft;
+pub(crate) mod draft;
 mod input;
 mod session;
 

@@ -353,16 +353,15 @@ impl Handle {
         });
     }
 
-    /// Stores the unsaved text, if there is any. Returns false if closing the tab would lose it.
-    pub(super) fn store_draft(&self) -> bool {
+    /// Stores the unsaved text, if there is any.
+    pub(super) fn store_draft(&self) {
         let session = self.session.borrow();
         if session.is_closed || !session.is_changed() {
-            session.draft.delete();
-            return true;
+            return session.draft.delete();
         }
         let text =
             if session.has_plain_changes { session.value.clone() } else { session.editor.text() };
-        session.draft.save(&text)
+        session.draft.save(&text);
     }
 
     pub(super) fn close(&self) {

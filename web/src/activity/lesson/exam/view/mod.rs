@@ -1,7 +1,7 @@
 //! The lesson pane during an exam: the rules, then the clock, the list of tasks and the open task.
 //! It shows no goals and no hints.
 
-mod sheet;
+pub(crate) mod sheet;
 
 use super::update::ExamEvent;
 use super::{TaskRef, unsettled_task};
@@ -107,7 +107,8 @@ pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
             if attempt.ended_ms.is_some() {
                 <ResultSheet
                     page={page.clone()}
-                    learner={props.learner.clone()}
+                    attempt={attempt.clone()}
+                    is_assigned={props.learner.has_assigned_attempt()}
                     library={props.library.clone()}
                     allows_help={props.learning.allows_help()}
                     open={props.shows_exam_result}
@@ -298,8 +299,14 @@ pub(crate) struct ClockProps {
 pub(crate) fn Clock(props: &ClockProps) -> Html {
     let redraw = use_force_update();
     let is_running = props.attempt.is_running();
+    let tick = props.page.callback(crate::activity::learner::LearnerEvent::Tick);
     use_effect_with(is_running, move |is_running| {
-        let interval = is_running.then(|| Interval::new(1000, move || redraw.force_update()));
+        let interval = is_running.then(|| {
+            Interval::new(1000, move || {
+                tick.emit(());
+                redraw.force_update();
+            })
+        });
         move || drop(interval)
     });
     let remaining_s = props.attempt.remaining_s(now_ms());

@@ -2,12 +2,15 @@
 //! and a model solution.
 
 use crate::activity::handle::ActivityHandle;
-use crate::activity::learner::{Learner, LearnerEvent};
-use crate::activity::lesson::exam::update::ExamEvent;
+use crate::activity::learner::LearnerEvent;
+use crate::activity::learner::exam_store;
 use crate::activity::lesson::open::File;
-use crate::activity::lesson::update::LessonEvent;
+use crate::activity::link::Link;
 use crate::activity::workbench::library::Library;
 use crate::browser::fetch::fetch_file;
+use crate::browser::storage::Stores;
+use crate::widgets::ByIdentity;
+use practice::Attempt;
 
 use crate::activity::lesson::view::print_page;
 use crate::activity::lesson::view::prose::{render_blocks, render_inlines};
@@ -23,23 +26,28 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
-pub(super) struct Props {
-    pub(super) page: ActivityHandle,
-    pub(super) learner: Rc<Learner>,
-    pub(super) library: Rc<Library>,
-    pub(super) allows_help: bool,
-    pub(super) open: bool,
+pub(crate) struct Props {
+    pub(crate) page: ActivityHandle,
+    pub(crate) attempt: ByIdentity<Attempt>,
+    pub(crate) library: Rc<Library>,
+    pub(crate) is_assigned: bool,
+    pub(crate) allows_help: bool,
+    /// Its tasks are not shown behind it.
+    #[prop_or_default]
+    pub(crate) is_past: bool,
+    pub(crate) open: bool,
 }
 
 #[component]
-pub(super) fn ResultSheet(props: &Props) -> Html {
+pub(crate) fn ResultSheet(props: &Props) -> Html {
     let page = &props.page;
 
-    let Some(attempt) = &props.learner.exam.attempt else { return Html::default() };
+    let attempt = &props.attempt;
     let Some(exam) = props.library.catalogue().and_then(|it| it.exam(&attempt.exam)) else {
         return Html::default();
     };
     let exam = &exam.drawn(attempt.seed);
+    let attempt = &Attempt::clone(attempt).with_tasks_of(exam);
     let score = attempt.score();
     let removed = attempt.tasks.iter().skip(exam.tasks.len());
     let removed_points: u32 = removed.map(|task| u32::from(task.points())).sum();
@@ -60,7 +68,8 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
     };
     let title =
         exam.text(&language::current_code()).map(|text| text.title.clone()).unwrap_or_default();
-    let another = page.callback(LessonEvent::Repeat);
+    let another = page.callback(LearnerEvent::BeginExam(exam.id.clone()));
+    let has_clusters = props.is_past && exam_store::is_current(&Stores::of_browser(), attempt);
     let used = format_minutes(attempt.elapsed_s(now_ms()).into());
     html! {
         <Modal on_close={page.callback(PageEvent::Open(Dialog::None))} open={props.open} {title}>
@@ -92,15 +101,19 @@ pub(super) fn ResultSheet(props: &Props) -> Html {
                     { say("Repeat with new details") }
                 </button>
                 {
-                    for (!props.learner.has_assigned_attempt()).then(|| {
+                    for (!props.is_assigned).then(|| {
                         page.render_button(
                             say("Retake the same exam"),
                             "",
                             "exam-retake",
-                            ExamEvent::Retake,
-                    )
+                            LearnerEvent::Retake(exam.id.clone(), attempt.seed),
+                        )
                     })
                 }
+                { for has_clusters.then(|| {
+                    let link = Link::exam(exam.id.clone(), attempt.seed);
+                    page.render_button(say("Open your clusters"), "", "exam-review", link)
+                }) }
                 <button key="exam-print" data-testid="exam-print" onclick={|_| print_page()}>
                     { say("Print") }
                 </button>

@@ -239,7 +239,8 @@ export async function open() {
     apply(data);
     announce('changed');
   };
-  addEventListener('beforeunload', (event) => unsaved.size && event.preventDefault());
+  // A browser asks only on a page that has been used, and otherwise logs an error.
+  addEventListener('beforeunload', (event) => unsaved.size && navigator.userActivation?.hasBeenActive && event.preventDefault());
 
   const loading = load().catch(() => {}).then(() => {
     local.keys().forEach(takeOver);

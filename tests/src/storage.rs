@@ -59,7 +59,7 @@ impl LabPage {
 
     /// Leaves the page, and forgets what closing the browser would.
     pub fn close_page(&self) {
-        self.goto("manifest.webmanifest");
+        self.goto("manual/glossary.html");
         self.eval("sessionStorage.clear()");
     }
 }

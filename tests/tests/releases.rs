@@ -1,6 +1,7 @@
 //! Tests which etcd release a visitor gets: the one in the URL, their own choice, or else the newest.
 
 use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::storage::STORE;
 use etcd_lab_tests::user::enter_ok;
 use frame::{DEFAULT_PROFILE, PROFILES};
 
@@ -23,6 +24,10 @@ fn a_visitor_gets_the_newest_release_until_they_choose_another() {
     // The page reloads.
     lab.id("profile").and(" [value='3.4']").click();
     lab.wait_until("the chosen release", || profile() == "3.4");
+    // Otherwise the front page would continue the last of them.
+    lab.eval(&format!(
+        "{STORE}.keys().filter((it) => it.includes('.session.')).forEach({STORE}.removeItem)"
+    ));
     for (query, expected) in [("", "3.4"), ("?seed=1", DEFAULT_PROFILE)] {
         lab.open(query);
         assert_eq!(profile(), expected, "{query}");

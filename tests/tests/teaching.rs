@@ -3,6 +3,7 @@
 use etcd_lab_tests::browser::{Key, LabPage};
 use etcd_lab_tests::locator::testid;
 use etcd_lab_tests::user::enter_ok;
+use etcd_lab_tests::user::{choose_file, download};
 use serde_json::{Value, json};
 
 /// A sample of the first version of the result format.
@@ -99,7 +100,7 @@ fn an_assigned_exam_runs_with_the_assignments_limit() {
 }
 
 #[test]
-fn a_second_learner_starts_afresh_and_the_first_finds_their_result_by_name() {
+fn a_second_learner_starts_afresh_and_the_first_opens_their_result_only_with_its_code() {
     let lab = LabPage::start();
     lab.open("?seed=1");
     assign_and_join(&lab, &testid("assign-v1"));
@@ -110,10 +111,10 @@ fn a_second_learner_starts_afresh_and_the_first_finds_their_result_by_name() {
         lab.id("assignment-button").click();
         lab.id("assignment-name").click();
         lab.type_keys(name);
-        lab.id("assignment-hand-in").click();
-        lab.id("assignment-code").value()
+        let file = download(&lab, &testid("assignment-hand-in"));
+        (lab.id("assignment-code").value(), file)
     };
-    let first = hand_in_as("Ann");
+    let (first, _) = hand_in_as("Ann");
     // A write that the browser refuses is not reported as a copy.
     lab.eval("navigator.clipboard.writeText = () => (window.asked = Promise.reject(new Error()))");
     lab.id("assignment-copy").click();
@@ -124,16 +125,21 @@ fn a_second_learner_starts_afresh_and_the_first_finds_their_result_by_name() {
     lab.find("dialog[open] [data-testid=assignment-open-1]").wait();
     assert_eq!(lab.id("assignment-name").value(), "");
     assert_eq!(lab.id("assignment-code").count(), 0);
-    let second = hand_in_as("Bo");
+    let (second, file) = hand_in_as("Bo");
     assert_ne!(first, second);
     lab.id("assignment-new-learner").click();
     lab.id("assignment-code").wait_until_gone();
     lab.id("assignment-earlier").click();
-    for (name, code) in [("ann", first), ("Bo", second)] {
-        lab.id("assignment-earlier-name").fill(name);
+    let show = |text: &str| {
+        lab.id("assignment-earlier-name").fill(text);
         lab.id("assignment-earlier-open").click();
-        lab.wait_until(name, || lab.id("assignment-code").value() == code);
-    }
+    };
+    show("Ann");
+    lab.find(".earlier-work").wait_for_text("No work on this computer matches");
+    show(&first);
+    lab.wait_until("the first result", || lab.id("assignment-code").value() == first);
+    choose_file(&lab, &testid("assignment-earlier-file"), &file);
+    lab.wait_until("the second result", || lab.id("assignment-code").value() == second);
     lab.assert_clean();
 }
 

@@ -75,7 +75,7 @@ fn the_registry_tab_downloads_kubernetes_when_pointed_at_and_opens_it() {
     // A second visit finds the work of the first.
     lab.id("way-back").click();
     lab.wait_until("the plain cluster", || lab.id("view-cluster").count() == 1);
-    lab.id("share-button").click();
+    lab.id("work-button").click();
     lab.wait_until("the scene's title", || {
         lab.id("stored-resume").count() > 0
             && lab.id("stored-sessions").text().contains("kubeadm cluster")

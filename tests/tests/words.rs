@@ -253,6 +253,7 @@ fn audit_dialogs(audit: &mut PageAudit) {
     for (name, open, selector) in [
         ("help", "[data-testid=help-button]", "dialog[open] .legend li"),
         ("cheat sheet", "[data-testid=cheats-button]", "[data-testid=cheats] tr"),
+        ("your work", "[data-testid=work-button]", "[data-testid=work-item]"),
         ("what is real", "[data-testid=honest-button]", "dialog[open] [data-testid=measure]"),
     ] {
         lab.eval(&format!("document.querySelector({}).click()", json!(open)));
@@ -288,6 +289,7 @@ fn every_text_is_translated_and_fits_on_a_phone() {
     audit_all_states(&mut audit);
     lab.resize(390, 844);
     audit.is_phone = true;
+    lab.clear_storage();
     audit_all_states(&mut audit);
     let found: Vec<String> = audit.problems.into_iter().collect();
     assert!(found.is_empty(), "{} texts:\n{}", found.len(), found.join("\n"));

@@ -22,7 +22,8 @@ fn a_playground_continues_moves_to_another_browser_and_is_deleted() {
     lab.resize(1366, 768);
     lab.open("?seed=5");
     upload_large_file(&lab);
-    lab.id("console-split").click();
+    lab.eval("etcdlab.exec('sleep 2')");
+    lab.id("console-split").wait_until_visible().click();
     lab.find(".terminal-pane + .terminal-pane").wait();
     lab.exec_api("X=kept");
     lab.close_page();

@@ -60,7 +60,10 @@ impl Link {
     pub(crate) fn to_params(&self, params: &Params) -> Params {
         let mut params = Params {
             lesson: None,
-            drill: None,
+            drill: params
+                .drill
+                .clone()
+                .filter(|id| id == LINEARIZABILITY && *self == Link::Playground),
             story: None,
             puzzle: None,
             section: None,

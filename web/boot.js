@@ -38,7 +38,7 @@ const boot = (globalThis.etcdlabBoot = {
   downloadEverything: async () => (await loadOffline()).downloadEverything(),
   // Resolves when a reload would start a newer version.
   whenUpdated: () => updated,
-  storeUpload: ([key, content]) => loadScript('./uploads.js').then((uploads) => uploads.store(key, content)),
+  storeUpload: ([key, content]) => loadScript('./uploads.js').then((uploads) => uploads.store(key, content).then(() => uploads.prune(''))),
   pruneUploads: (deleted) => loadScript('./uploads.js').then((uploads) => uploads.prune(deleted)),
   loadUploads: (text) => loadScript('./uploads.js').then((uploads) => uploads.load(text)),
   // The page's view of `store.js`. A course or an embedded page sees only a part.

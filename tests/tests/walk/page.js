@@ -81,7 +81,7 @@
   /** Whether commands now go into a session that the page promises to keep, and nothing else is going on. */
   function isInOwnSession() {
     const isBusy = all('li.block:not(.echo)').some((it) => !it.dataset.code);
-    const others = 'dialog[open], [data-presenting=true], [data-testid=demonstration], [data-testid=exam]:not([data-phase=running]), [data-drill][data-passed=true], .on-copy:not([hidden]), [data-testid=lesson-return], [data-testid=slides-status]';
+    const others = 'dialog[open], [data-presenting=true], [data-testid=demonstration], [data-testid=exam]:not([data-phase=running]), [data-drill][data-passed=true], [data-on-copy=true], [data-testid=lesson-return], [data-testid=slides-status]';
     const { held, time_ms: now, end_ms: end } = Reflect.get(window, 'etcdlab').state();
     return !!findPrompt() && isSettled() && !isBusy && !held && now >= end && !all(others).length && !/story=|logs=|puzzle=|course=/.test(location.search);
   }

@@ -149,12 +149,11 @@ impl Walker {
         if let Action::Return { way, mark } = action {
             self.leave_and_return(way, mark).map_err(|fault| self.with_picture(fault))?;
         }
-        // Another tab cannot see what this one could not write before it was opened.
-        let is_apart = *action == Action::OtherTab && self.has_filled_storage;
-        let stored = if is_apart { BTreeMap::new() } else { self.tab.sight.stored.clone() };
+        let stored = self.tab.sight.stored.clone();
+        let loaded_at = self.tab.sight.loaded_at.clone();
         let has_entered = self.perform(action);
         // A tab's storage is as new as the latest look of any tab.
-        let before = Sight { stored, ..self.tab.sight.clone() };
+        let mut before = Sight { stored, ..self.tab.sight.clone() };
 
         let mut entries = match action {
             Action::Enter(entries) if has_entered => &entries[..],
@@ -164,6 +163,10 @@ impl Walker {
         let mut last_busy = start;
         loop {
             let sight = self.look();
+            // A page knows what another tab could not write only if it was open at that time.
+            if self.has_filled_storage && self.other_tab.is_some() && sight.loaded_at != loaded_at {
+                before.stored.clear();
+            }
             if !entries.is_empty()
                 && sight.console != before.console
                 && sight.session.contains("lesson=")

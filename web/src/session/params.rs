@@ -92,7 +92,9 @@ pub(crate) fn parse(search: &str) -> Params {
         }
         task = pair.strip_prefix("task=").filter(|id| is_id(id)).or(task);
         let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
-        params.is_front_page &= matches!(name, "language" | "course" | "view");
+        // Bookmarks of the simple view's front page name a release.
+        params.is_front_page &= matches!(name, "language" | "course" | "view")
+            || (name == "profile" && search.contains("view=simple"));
         if let Err(warning) = apply_param(&mut params, name, value) {
             params.warnings.push(warning);
         }
@@ -322,7 +324,7 @@ mod tests {
 
     #[test]
     fn the_front_page_names_no_session() {
-        for search in ["", "?language=de", "?view=simple", "?view=full"] {
+        for search in ["", "?language=de", "?view=simple&profile=3.7", "?view=full"] {
             assert!(parse(search).is_front_page, "{search}");
         }
         for search in ["?profile=3.7", "?lessons", "?view=simple&seed=1", "?story=1"] {

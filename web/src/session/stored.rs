@@ -102,8 +102,8 @@ pub(crate) struct Claim {
     pub(crate) stored: Option<Summary>,
     /// The user has given an input since.
     pub(crate) has_new_work: bool,
-    /// This page has written it.
-    is_written: bool,
+    /// It has been marked as the last one since it was opened.
+    pub(crate) is_marked: bool,
     /// The inputs that an activity has entered for the user, and that are not recorded yet.
     pub(crate) scripted_inputs: u32,
     /// The latest time that the page has shown while it was in sight.
@@ -134,18 +134,14 @@ impl Claim {
             None => return,
         }
 
-        // A tab in which only time has passed does not become the last one.
-        match self
-            .stored
-            .as_ref()
-            .filter(|it| self.is_written && !self.has_new_work && it.inputs == new.inputs)
-        {
+        // A tab that is only being closed does not become the last one.
+        match self.stored.as_ref().filter(|_| self.is_marked && !self.has_new_work) {
             Some(known) => new.saved_ms = known.saved_ms,
             None if self.owner.is_empty() => stores.write(LAST_KEY, &new.key),
-            None => {}
+            None => stores.remove(LAST_KEY),
         }
         stores.write(&new.key, &new.to_value(text));
-        (self.stored, self.has_new_work, self.is_written) = (Some(new), false, true);
+        (self.stored, self.has_new_work, self.is_marked) = (Some(new), false, true);
     }
 
     /// Deletes the stored session, which is no work any more.

@@ -234,6 +234,9 @@ pub(super) fn replay(
 /// Continues after the reducer has handled an arrival.
 pub(crate) fn on_seek_finished(controller: &Rc<Controller>, seeking: &PendingSeek) {
     controller.reject_calls_before(seeking.call, "the session was rewound");
+    if super::input_queue::has_queued_input(controller) {
+        controller.sharing.saver.keep_shown_terminal();
+    }
     // An input may have been on its way when the seek was sent.
     let branches = Rc::clone(&controller.state().session.branches);
     let is_stale = branches.log().inputs.len() != seeking.inputs_sent || branches.is_rewritten;

@@ -106,7 +106,8 @@ fn resume(controller: &Rc<Controller>, is_wanted: impl Fn(&State) -> bool) -> bo
     let Some(at) = suspended.iter().rposition(|it| is_wanted(&it.state)) else {
         return false;
     };
-    let SuspendedSession { session, state, was_running } = suspended.remove(at);
+    let SuspendedSession { session, mut state, was_running } = suspended.remove(at);
+    Rc::make_mut(&mut state.session.claim).is_marked = false;
     drop(suspended);
 
     exchange(controller, state, session);
@@ -185,6 +186,7 @@ pub(super) fn end_stored(controller: &Rc<Controller>, keys: &[String]) {
         leave(controller, false);
         controller.change_state(|it| Rc::make_mut(&mut it.page.library).section = section);
         update_url(controller);
+        save_session(controller);
     }
 }
 

@@ -205,7 +205,7 @@ fn open_decoded(
     }
     let query = params::to_query_string(&params);
     let is_own = claim.is_some();
-    let restore = PendingRestore { claim: claim.unwrap_or_default(), view: view.clone() };
+    let restore = PendingRestore { claim: claim.unwrap_or_default(), view };
     let deferred = Deferred::new();
 
     // A section outlasts the session that a reload restores behind it.
@@ -239,7 +239,7 @@ fn open_decoded(
             .restoring
             .borrow_mut()
             .take_if(|it| it.0 == session && result.is_ok());
-        if restored.is_some() {
+        if let Some((_, PendingRestore { view, .. })) = restored {
             if !is_from_url {
                 update_url(&controller);
             }

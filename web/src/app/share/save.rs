@@ -77,6 +77,15 @@ pub(crate) struct Saver {
     is_scheduled: Cell<bool>,
 }
 
+impl Saver {
+    /// The user has typed during the replay, and must go on seeing that terminal.
+    pub(crate) fn keep_shown_terminal(&self) {
+        if let Some((_, restore)) = self.restoring.borrow_mut().as_mut() {
+            restore.view.retain(|(name, _)| name != "terminal" && name != "panes");
+        }
+    }
+}
+
 impl Default for Saver {
     fn default() -> Saver {
         Saver {
@@ -288,7 +297,8 @@ pub(crate) fn store_upload(controller: &Rc<Controller>, key: String, content: &[
 
 /// Offers the newest stored session. Called when the page starts with a new one.
 pub(crate) fn offer_last_session(controller: &Controller) {
-    *controller.sharing.saver.offer.borrow_mut() = summaries().into_iter().next();
+    *controller.sharing.saver.offer.borrow_mut() =
+        summaries().into_iter().find(|it| !it.query.starts_with("exam="));
 }
 
 /// Deletes the uploads that only this deleted text has referred to.

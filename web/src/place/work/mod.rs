@@ -118,7 +118,13 @@ fn Row(props: &RowProps) -> Html {
     let field = use_node_ref();
     use_effect_with(*is_renaming, {
         let field = field.clone();
-        move |_| _ = field.cast::<HtmlInputElement>().map(|it| (it.focus(), it.select()))
+        move |_| {
+            // The menu first takes the focus back to its button.
+            let focus =
+                move || _ = field.cast::<HtmlInputElement>().map(|it| (it.focus(), it.select()));
+            let timer = gloo::timers::callback::Timeout::new(0, focus);
+            move || drop(timer)
+        }
     });
     let name = item.name.clone().unwrap_or_else(|| usual.clone());
 
@@ -200,7 +206,7 @@ fn Row(props: &RowProps) -> Html {
                 } else {
                     <b translate="no" data-testid="work-name">{ &name }</b>
                 }
-                <p class="hint">{ facts.map(|it| it.replace(' ', "\u{a0}")).join(" \u{b7} ") }</p>
+                <p class="hint">{ facts.map(|it| it.replace(' ', "\u{a0}")).join("\u{a0}\u{b7} ") }</p>
                 <code translate="no">{ last_command }</code>
             </div>
             if item.kind != Kind::History {

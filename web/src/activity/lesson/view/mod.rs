@@ -239,7 +239,12 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
     html! {
         <div class="lesson-status">
             { render_progress_bar(props.setup.filter(|_| !props.is_compact())) }
-            <p class="callout on-copy" role="status" hidden={props.learning.demo_run.is_none() || props.is_compact()}>
+            <p
+                class="callout on-copy"
+                role="status"
+                hidden={props.learning.demo_run.is_none() || props.is_compact()}
+                data-on-copy={props.learning.demo_run.is_some().to_string()}
+            >
                 <span>{ say("Show me ran on a copy of your cluster.") }</span>
                 { props.page.render_button(
                     say("Back to my cluster"),

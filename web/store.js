@@ -112,7 +112,7 @@ const commit = (version, mark) => new Promise((resolve, reject) => {
   transaction.oncomplete = () => resolve();
   transaction.onabort = () => reject(transaction.error);
   const stored = transaction.objectStore('versions');
-  if (version && version.text !== null) stored.put({ ...version, replaces: [] });
+  if (version && version.text !== null) stored.put({ ...version, replaces: [] }, version.id);
   version?.replaces.forEach((id) => stored.delete(id));
   if (mark) transaction.objectStore('marks').put(mark, mark[0]);
   transaction.commit();
@@ -219,7 +219,7 @@ export const result = (request) => new Promise((resolve, reject) => {
 async function load() {
   const request = indexedDB.open('etcd-lab-work', 1);
   request.onupgradeneeded = () => {
-    request.result.createObjectStore('versions', { keyPath: 'id' });
+    request.result.createObjectStore('versions');
     request.result.createObjectStore('marks');
     request.result.createObjectStore('uploads').createIndex('saved', 'saved');
   };

@@ -133,9 +133,9 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                     options={state.session.params.options.clone()}
                     library={state.page.library.clone()}
                 />
-}
-}
-LazyComponent::Editor => {
+            }
+        }
+        LazyComponent::Editor => {
             html! {
                 <Editor
                     terminal={controller.terminal()}
@@ -150,7 +150,7 @@ LazyComponent::Editor => {
         }
         LazyComponent::Handout => crate::place::slides::render_slides(page.clone(), state)
             .unwrap_or_else(|| guides::render_handout(page, state)),
-LazyComponent::Help => {
+        LazyComponent::Help => {
             html! { <Help {controller} open={state.page.dialog == Dialog::Help} /> }
         }
         LazyComponent::WhatIsReal => {
@@ -194,10 +194,12 @@ LazyComponent::Help => {
             }
         }
         LazyComponent::Linearizability => guides::render_linearizability(page, state),
-LazyComponent::ManualMode => guides::render_board(page, state),
-LazyComponent::Story => guides::render_own_page(&page, state, render_language_select(&controller, "story-language")),
-LazyComponent::StepBar => guides::render_step_bar(page, state),
-LazyComponent::Pager => state
+        LazyComponent::ManualMode => guides::render_board(page, state),
+        LazyComponent::Story => {
+            guides::render_own_page(&page, state, render_language_select(&controller, "story-language"))
+        }
+        LazyComponent::StepBar => guides::render_step_bar(page, state),
+        LazyComponent::Pager => state
             .terminal
             .pager
             .iter()
@@ -236,12 +238,12 @@ LazyComponent::Pager => state
             }
         }
         LazyComponent::Work => crate::place::work::render_dialogs(&page, state),
-LazyComponent::Title => crate::place::title::render_title(state),
+        LazyComponent::Title => crate::place::title::render_title(state),
         LazyComponent::NextLesson => html! {
             <NextLesson {page} library={&state.page.library} learner={&state.page.learner} />
         },
-LazyComponent::WelcomeReview => render_welcome_review(&page, state),
-LazyComponent::FetchAhead => crate::place::library::ahead::render(&page, state),
+        LazyComponent::WelcomeReview => render_welcome_review(&page, state),
+        LazyComponent::FetchAhead => crate::place::library::ahead::render(&page, state),
         LazyComponent::Words => crate::app::view::terminal::render_words(controller, state),
         LazyComponent::Upload => html! { <Upload terminal={controller.terminal()} /> },
         LazyComponent::Registry => {

@@ -102,7 +102,7 @@ pub(crate) struct Claim {
     pub(crate) stored: Option<Summary>,
     /// The user has given an input since.
     pub(crate) has_new_work: bool,
-    /// It has been marked as the last one since it was opened.
+    /// Only new work makes it the last one again.
     pub(crate) is_marked: bool,
     /// The inputs that an activity has entered for the user, and that are not recorded yet.
     pub(crate) scripted_inputs: u32,
@@ -134,7 +134,6 @@ impl Claim {
             None => return,
         }
 
-        // A tab that is only being closed does not become the last one.
         match self.stored.as_ref().filter(|_| self.is_marked && !self.has_new_work) {
             Some(known) => new.saved_ms = known.saved_ms,
             None if self.owner.is_empty() => stores.write(LAST_KEY, &new.key),

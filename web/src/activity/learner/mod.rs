@@ -1,5 +1,5 @@
-//! What is kept of the learner's work in lessons and puzzles: progress, exam attempts, and the results
-//! of an assignment. Pure.
+//! What is kept of the learner's work: progress, results, exam attempts and assignments, and the rules
+//! that apply outside any activity. Pure.
 
 pub(crate) mod assignment;
 pub(crate) mod clock;

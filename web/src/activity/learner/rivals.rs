@@ -85,3 +85,52 @@ fn combine(key: &str, ours: &str, theirs: &str) -> Option<String> {
         _ => None,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use classroom::Outcome;
+
+    /// The values under a key once its two versions have been merged, twice.
+    fn merged(key: &str, ours: &str, theirs: &str) -> Vec<String> {
+        let stores = Stores::in_memory();
+        stores.write(key, ours);
+        for _ in 0..2 {
+            stores.write(&format!("{key}{RIVAL_MARK}1"), theirs);
+            merge_all(&stores);
+        }
+        stores.keys().iter().filter_map(|key| stores.read(key)).collect()
+    }
+
+    #[test]
+    fn lists_are_joined_and_documents_are_both_kept() {
+        for (key, ours, theirs, expected) in [
+            (RESULTS_KEY, "1 c a\n2 c b\n", "1 c a\n1 c a\n", &["1 c a\n1 c a\n2 c b\n"][..]),
+            (CLASS_RESULTS_KEY, "A x\nB x\n", "A x\nC x\n", &["A x\nB x\nC x\n"]),
+            ("etcd-lab.session.1", "ab", "ac", &["ab", "ac"]),
+            ("etcd-lab.assignment.C etcd-lab.session.1", "ab", "ac", &["ab", "ac"]),
+            ("etcd-lab.demonstration.1", "ab", "a", &["ab", "a"]),
+            ("etcd-lab.history.1", "ab", "a", &["ab"]),
+            ("etcd-lab.salt", "1", "2", &["1"]),
+        ] {
+            assert_eq!(merged(key, ours, theirs), expected, "{key}");
+        }
+    }
+
+    #[test]
+    fn two_copies_of_assigned_work_keep_each_step_and_the_help_that_was_seen() {
+        let [mut ours, mut theirs] = [Work::new(None), Work::new(None)];
+        ours.record_step(0, "a", Outcome::Alone, 20);
+        theirs.record_step(0, "b", Outcome::Alone, 10);
+        theirs.record_help(0, "c", 10);
+
+        let texts = merged("etcd-lab.assignment.C", &ours.to_text(), &theirs.to_text());
+        let mut work = Work::parse(&texts[0]).expect("it is whole");
+        work.record_step(0, "c", Outcome::Alone, 30);
+        assert_eq!(
+            ["a", "b", "c"].map(|id| work.outcome(0, id)),
+            [Outcome::Alone, Outcome::Alone, Outcome::Helped]
+        );
+        assert_eq!(work.started_ms, Some(10));
+    }
+}

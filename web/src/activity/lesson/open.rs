@@ -107,9 +107,10 @@ impl File {
 }
 
 fn load_error(is_scenario: bool, error: &str) -> String {
-    match is_scenario {
-        true => fill("The task could not be loaded: {0}", &[&error]),
-        false => fill("The lesson could not be loaded: {0}", &[&error]),
+    if is_scenario {
+        fill("The task could not be loaded: {0}", &[&error])
+    } else {
+        fill("The lesson could not be loaded: {0}", &[&error])
     }
 }
 

@@ -112,7 +112,7 @@ pub(super) fn on_result(update: &mut LessonUpdate<'_>) {
     let opens_members = has_result && highlights.contains(&HighlightTarget::Membership);
 
     if opens_members {
-        update.state.show_highlights(&vec![HighlightTarget::Membership]);
+        update.state.show_highlights(&[HighlightTarget::Membership]);
     }
     let run = update.run_mut();
     if has_result {

@@ -109,9 +109,10 @@ fn show(update: &mut StoryUpdate<'_>) {
     let moment =
         log.moment_at(if is_at_start { story.scene().start_ms * 1000 } else { story.time_us() });
     (update.own.opened, update.own.is_seeking) = (Some(story.place), true);
-    update.push(match story.has_session() {
-        true => Effect::Seek(SeekTarget { branch: 0, moment, plays: false }),
-        false => Effect::Replay(Some(Recording::at(log, moment))),
+    update.push(if story.has_session() {
+        Effect::Seek(SeekTarget { branch: 0, moment, plays: false })
+    } else {
+        Effect::Replay(Some(Recording::at(log, moment)))
     });
     update.push(Effect::UpdateUrl);
 }

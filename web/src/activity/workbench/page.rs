@@ -163,8 +163,10 @@ impl PageState {
             PageEvent::StorageFull => {
                 if !std::mem::replace(&mut self.has_storage_warning, true) {
                     self.reduce(PageEvent::Notice(crate::browser::language::fill(
-"The browser's storage is full or blocked, so only this tab has your latest work. Save it \
-                         to a file, or make room, under Your work in the menu.", &[])));
+                        "The browser's storage is full or blocked, so only this tab has your latest \
+                         work. Save it to a file, or make room, under Your work in the menu.",
+                        &[],
+                    )));
                 }
             }
             PageEvent::ReducedMotion(on) => self.reduced_motion = on,

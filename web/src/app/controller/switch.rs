@@ -81,6 +81,9 @@ pub(crate) fn open(controller: &Rc<Controller>, link: Link) {
     let learner = Rc::clone(&controller.state().page.learner);
 
     let has_resumed = resume(controller, |it| it.activity.continues(&link, &learner));
+    if has_resumed {
+        mark_as_last(controller);
+    }
     let params = Params { is_front_page: false, ..(*controller.state().session.params).clone() };
     match link {
         link if has_resumed => notify(controller, Signal::Revisited(link)),
@@ -106,8 +109,8 @@ fn resume(controller: &Rc<Controller>, is_wanted: impl Fn(&State) -> bool) -> bo
     let Some(at) = suspended.iter().rposition(|it| is_wanted(&it.state)) else {
         return false;
     };
-    let SuspendedSession { session, mut state, was_running } = suspended.remove(at);
-    Rc::make_mut(&mut state.session.claim).is_marked = false;
+    let SuspendedSession { session, state, was_running } = suspended.remove(at);
+
     drop(suspended);
 
     exchange(controller, state, session);
@@ -127,10 +130,17 @@ pub(crate) fn show_running(controller: &Rc<Controller>, key: &str) -> bool {
     let is_shown = is_its(&controller.state());
     let is_running = is_shown || resume(controller, is_its);
     if is_running {
+        mark_as_last(controller);
         controller.change_state(State::show_activity);
         update_url(controller);
     }
     is_running
+}
+
+/// The user has chosen the shown session, so the front page is to continue it.
+fn mark_as_last(controller: &Rc<Controller>) {
+    controller.change_state(|it| Rc::make_mut(&mut it.session.claim).is_marked = false);
+    save_session(controller);
 }
 
 /// Shows the playground of this page, or else the one that was stored last.

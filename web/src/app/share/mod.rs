@@ -111,6 +111,8 @@ pub(crate) fn install(controller: &Rc<Controller>) {
     for name in ["pagehide", "visibilitychange"] {
         let controller = Rc::clone(controller);
         gloo::events::EventListener::new(&window, name, move |_| {
+            // Hiding or closing a tab does not make its session the last one.
+            controller.change_state(|it| Rc::make_mut(&mut it.session.claim).is_marked = true);
             // Until now or from now on, the page is in sight.
             if name == "visibilitychange" {
                 controller.change_state(State::mark_seen);
@@ -120,9 +122,12 @@ pub(crate) fn install(controller: &Rc<Controller>) {
         .forget();
     }
     let store_listener = Rc::clone(controller);
-    let on_store_event = move |detail: wasm_bindgen::JsValue| match detail == "failed" {
-        true => store_listener.dispatch(PageEvent::StorageFull),
-        false => super::controller::effects::send(&store_listener, LearnerEvent::CatchUp),
+    let on_store_event = move |detail: wasm_bindgen::JsValue| {
+        if detail == "failed" {
+            store_listener.dispatch(PageEvent::StorageFull);
+        } else {
+            super::controller::effects::send(&store_listener, LearnerEvent::CatchUp);
+        }
     };
     if let Some(listener) = crate::browser::fetch::listen_on_window("etcdlab-store", on_store_event)
     {

@@ -113,29 +113,7 @@ fn open_stored(
         };
         let mut decoded = file::decode_stored(&stored, &lookup);
 
-        // The tab's copy may be older than the stored one, and a damaged session stays as it is.
-        let summary = stored::read(&Stores::of_browser(), &key)
-            .map(|it| it.0)
-            .filter(|_| decoded.problem.is_none());
-        if let Some(session) = decoded
-            .session
-            .as_mut()
-            .filter(|_| summary.as_ref().is_some_and(Summary::is_playground))
-        {
-            session.url_query = params::parse(&session.url_query)
-                .scene
-                .map(|it| format!("scene={}", it.name))
-                .unwrap_or_default();
-        }
-        let inputs = decoded
-            .session
-            .iter()
-            .flat_map(|it| &it.branches)
-            .map(|it| it.log.inputs.len() as u64)
-            .sum();
-        let summary = summary.map(|it| Summary { inputs: it.inputs.min(inputs), ..it });
-        let claim = Some(Claim::new(stored::owner_of(&key).into(), summary));
-
+        let claim = Some(claim_stored(&key, &mut decoded));
         let options =
             OpenOptions { is_file: true, is_from_url: options.is_first, claim, ..options.clone() };
         result.resolve(&open_decoded(&controller, decoded, options).promise);
@@ -146,6 +124,23 @@ fn open_stored(
         proceed(Ok(JsValue::UNDEFINED))
     }
     deferred
+}
+
+/// The claim to the key from which a session was read. A damaged session stays as it is.
+fn claim_stored(key: &str, decoded: &mut DecodeOutcome) -> Claim {
+    let owner = stored::owner_of(key).into();
+    let whole = decoded.session.as_mut().filter(|_| decoded.problem.is_none());
+    let Some((session, (summary, _))) = whole.zip(stored::read(&Stores::of_browser(), key)) else {
+        return Claim::new(owner, None);
+    };
+
+    // It may have been a lesson's until an update.
+    if summary.is_playground() && !session.url_query.starts_with("scene=") {
+        session.url_query.clear();
+    }
+    // The tab's copy may be older than the stored one.
+    let inputs = session.branches.iter().map(|it| it.log.inputs.len() as u64).sum();
+    Claim::new(owner, Some(Summary { inputs: summary.inputs.min(inputs), ..summary }))
 }
 
 fn open_decoded(

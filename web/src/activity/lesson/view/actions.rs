@@ -250,7 +250,8 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
     } else if is_presentable {
         props.page.render_button(
             say("Present"),
-            "primary hint-button",
+            // A small screen leads to the terminal first.
+            if props.is_small { "hint-button" } else { "primary hint-button" },
             "lesson-present",
             PageRequest::Present,
         )

@@ -115,7 +115,9 @@ impl Reducible for Draft {
     type Action = DraftEdit;
 
     fn reduce(self: std::rc::Rc<Self>, change: DraftEdit) -> std::rc::Rc<Self> {
-        let mut draft = (*self).clone();
+        // Another tab may have changed the form.
+        let stored = Stores::of_browser().read(ASSIGN_FORM_KEY).filter(|it| *it != self.to_text());
+        let mut draft = stored.map_or_else(|| (*self).clone(), |it| Draft::default().restore(&it));
         change(&mut draft);
         Stores::of_browser().write(ASSIGN_FORM_KEY, &draft.to_text());
         draft.into()

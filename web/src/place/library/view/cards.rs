@@ -171,16 +171,20 @@ impl Listing<'_> {
 
     pub(super) fn render_logs_card(&self) -> Html {
         Card {
-testid: "library-logs".into(),
-lang: self.language.clone(),
-title: fill("Read Raft logs", &[]),
-summary: say("Can these logs occur, who can win, and which entries are safe? The questions get harder.").into(),
-facts: vec![fill("{0} min", &[&10])],
-is_done: self.is_puzzle_solved(DRILL),
-onclick: self.page.on_click(|it| it.send(Link::Puzzle(DRILL.into()))),
-..Card::default()
-}
-.render()
+            testid: "library-logs".into(),
+            lang: self.language.clone(),
+            title: fill("Read Raft logs", &[]),
+            summary: say(
+                "Can these logs occur, who can win, and which entries are safe? The questions \
+                 get harder.",
+            )
+            .into(),
+            facts: vec![fill("{0} min", &[&10])],
+            is_done: self.is_puzzle_solved(DRILL),
+            onclick: self.page.on_click(|it| it.send(Link::Puzzle(DRILL.into()))),
+            ..Card::default()
+        }
+        .render()
     }
 
     pub(super) fn render_linearizability_card(&self) -> Html {

@@ -124,7 +124,7 @@ fn render_rules(props: &Props, exam: &Exam, attempt: &Attempt, text: &frame::Car
     let running = exam_store::latest(&Stores::of_browser(), &is_other_running);
     let running = running.filter(|_| !props.learner.has_assigned_attempt()).map(|other| {
         let resume = Link::exam(other.exam.clone(), other.seed);
-html! {
+        html! {
             <p class="callout" role="status">
                 <span>
                     { say("Another attempt at this exam is running. It is kept if you start this one.") }

@@ -34,7 +34,8 @@ fn a_playground_continues_moves_to_another_browser_and_is_deleted() {
     lab.id("work-button").click();
     let row = "[data-testid=work-item]:has([data-testid=stored-resume])";
     lab.find(format!("{row} [data-testid=work-rename]")).click();
-    lab.id("work-name-field").fill("<b>Mine");
+    lab.id("work-name-field").and(":focus").wait();
+    lab.type_keys("<b>Mine");
     lab.type_keys(Key::Enter);
     lab.find(row).wait_for_text("<b>Mine");
     let plain = download(&lab, &testid("progress-save"));

@@ -66,7 +66,9 @@ impl LogChange {
                 let is_move = matches!(input.what, Manual(_) | Edited { .. } | Editor { .. });
                 LogChange::Input { is_work: is_move || save::is_user_input(&input.what) }
             }
-            FromLab::Session(Finished { .. } | Arrived(_)) => LogChange::Results,
+            FromLab::Session(Finished { .. } | Arrived(_)) | FromLab::Done { .. } => {
+                LogChange::Results
+            }
             _ => LogChange::None,
         }
     }

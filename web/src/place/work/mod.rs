@@ -183,7 +183,8 @@ fn Row(props: &RowProps) -> Html {
         </>
     };
 
-    let facts = [kind.to_string(), format_date(item.saved_ms), format_bytes(item.bytes)];
+    let facts = [format_date(item.saved_ms), format_bytes(item.bytes)];
+    let facts = facts.map(|it| format!("\u{a0}\u{b7} {}", it.replace(' ', "\u{a0}"))).concat();
     let last_command = match &item.kind {
         Kind::Session(summary) => summary.last_command.as_str(),
         _ => "",
@@ -206,7 +207,7 @@ fn Row(props: &RowProps) -> Html {
                 } else {
                     <b translate="no" data-testid="work-name">{ &name }</b>
                 }
-                <p class="hint">{ facts.map(|it| it.replace(' ', "\u{a0}")).join("\u{a0}\u{b7} ") }</p>
+                <p class="hint">{ kind }<span translate="no">{ facts }</span></p>
                 <code translate="no">{ last_command }</code>
             </div>
             if item.kind != Kind::History {

@@ -16,8 +16,8 @@
 /** @typedef {{shared: Store, tab: Store, isBlocked?: boolean}} Stores */
 /** @typedef {{id: string, key: string, text: string | null, saved: number, replaces: string[]}} Version */
 
-// Some browsers never answer a request to open a database.
-const OPEN_MS_MAX = 3000;
+// Some browsers never answer a request to open a database. A busy machine must not be taken for one.
+const OPEN_MS_MAX = 15000;
 // Firefox asks the user, who should not meet that question on every visit.
 const ASK_AGAIN_MS = 7 * 24 * 3600 * 1000;
 const EARNED = /etcd-lab\.(session|drills|exam|assignment|results|demonstration)/;
@@ -41,6 +41,7 @@ const marks = new Map();
 export let database;
 /** @type {BroadcastChannel | undefined} */
 let channel;
+let isClosing = false;
 
 /** @type {(items?: Map<string, string>) => Store} */
 export const inMemory = (items = new Map()) => ({
@@ -127,6 +128,8 @@ async function save(version) {
   const hadUnsaved = unsaved.size > 0;
   unsaved.delete(version.id);
   pending.set(version.id, version);
+  // A reloaded page may read before this commit arrives. Unlike a session, an editor's text has no other copy.
+  if (isClosing && version.key.includes('etcd-lab.draft.')) tab.setItem(UNSAVED, JSON.stringify([...unsaved.values(), version]));
   const retry = async () => {
     await new Promise((done) => Object.assign(indexedDB.deleteDatabase('etcd-lab-checkpoints'), { onsuccess: done, onerror: done }));
     if (!replacedIds.has(version.id)) await commit(version);
@@ -239,6 +242,7 @@ export async function open() {
     apply(data);
     announce('changed');
   };
+  for (const type of ['pagehide', 'pageshow']) addEventListener(type, () => (isClosing = type === 'pagehide'), true);
   // A browser asks only on a page that has been used, and otherwise logs an error.
   addEventListener('beforeunload', (event) => unsaved.size && navigator.userActivation?.hasBeenActive && event.preventDefault());
 

@@ -1,7 +1,7 @@
 // @ts-check
 // A course's stored data: a copy of its files, and a part of the browser's storage that is its own.
-import { result, transact } from './database.js';
-import { inMemory } from './store.js';
+import { transact } from './database.js';
+import { inMemory, result } from './store.js';
 
 /** @typedef {import('./course-types').Files} Files */
 /** @typedef {import('./store.js').Store} Store */

@@ -1,11 +1,5 @@
 // Promises for IndexedDB, for databases with a single object store.
-
-export function result(request) {
-  return new Promise((resolve, reject) => {
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
-  });
-}
+import { result } from './store.js';
 
 // Runs `work` in a transaction on the store `name`, which has an index on the field `saved`. Resolves
 // with its result once that has been committed.

@@ -1,7 +1,8 @@
 // Keeps a recent checkpoint of each session in IndexedDB, so that a reload need not replay everything.
 //
 // This is only a cache, valid for one build. Any failure means a longer replay and is not reported.
-import { result, transact } from './database.js';
+import { transact } from './database.js';
+import { result } from './store.js';
 
 const RECORDS_MAX = 3;
 // Some browsers never answer a request to open a database.

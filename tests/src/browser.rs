@@ -255,6 +255,11 @@ impl LabPage {
         self.run_in_every_document(HIDE_SERVICE_WORKERS);
     }
 
+    /// Closes the current tab as its close button would. Another must then be opened or chosen.
+    pub fn close_tab(&self) {
+        or_fail(self.webdriver().delete("/window"), "close the tab");
+    }
+
     /// The handle of the tab that gets the commands.
     pub fn current_tab(&self) -> Value {
         or_fail(self.webdriver().get("/window"), "name the tab")

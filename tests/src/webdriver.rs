@@ -49,6 +49,10 @@ impl Session {
         parse_response(self.agent.get(format!("{}{path}", self.url)).call())
     }
 
+    pub(crate) fn delete(&self, path: &str) -> Result<Value, String> {
+        parse_response(self.agent.delete(format!("{}{path}", self.url)).call())
+    }
+
     /// The command path of the first element that matches a CSS selector.
     pub(crate) fn find_element(&self, css: &str) -> Result<String, String> {
         let found = self.post("/element", json!({"using": "css selector", "value": css}))?;

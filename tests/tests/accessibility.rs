@@ -146,6 +146,7 @@ fn the_page_has_no_serious_violation_in_its_states() {
             ("new cluster", "door-button", "[data-testid=scene-lost-quorum]"),
             ("cheat sheet", "cheats-button", "[data-testid=cheats-search]"),
             ("what is real", "honest-button", "[data-testid=measure]"),
+            ("your work", "work-button", "[data-testid=work-item]"),
         ] {
             lab.id(open).click();
             lab.wait_until(name, || lab.find(format!("dialog[open] {content}")).count() > 0);

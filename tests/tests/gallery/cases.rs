@@ -40,7 +40,8 @@ pub(super) const SCREENS: [(&str, &str); 18] = [
 ];
 
 /// States of the terminal: a line to type, the buttons to press, and a test id that then appears.
-pub(super) const TERMINALS: [(&str, &[&str], &str); 7] = [
+pub(super) const TERMINALS: [(&str, &[&str], &str); 8] = [
+    ("etcdctl put colour red", &["work-button"], "work-item"),
     ("etcdctl watch a", &["console-split"], "console-input-other"),
     ("etcdctl set /name Alice", &[], "tip-run"),
     ("etcdctl set /name Alice", &["tip-open"], "way-back"),
@@ -127,7 +128,6 @@ impl Case {
         let case = Case {
             place: PLACES[place],
             cluster: CLUSTERS[cluster],
-
             view: VIEWS.into_iter().chain(KUBERNETES_VIEWS).nth(view)?,
             is_explained: explanation == 1,
             window: WINDOWS[window],

@@ -340,8 +340,10 @@ impl Walker {
         for handle in self.other_tab.take().map(|it| it.handle).into_iter().chain([own]) {
             self.lab.switch_to_tab(&handle);
             self.lab.await_promise("walk.makeRoom()", vec![]);
-            self.lab.close_page();
+            self.lab.close_tab();
         }
+        self.tab.handle = self.open_tab();
+        self.resize(self.size);
         self.has_filled_storage = false;
     }
 
@@ -349,6 +351,12 @@ impl Walker {
         self.lab.open(query);
         self.lab.call_cdp("Page.resetNavigationHistory", json!({}));
         self.tab.is_scrolled = false;
+    }
+
+    fn open_tab(&self) -> Value {
+        self.lab.open_tab();
+        self.lab.run_in_every_document(&format!("{OBEY_FULL_STORAGE}(window);{EYES}"));
+        self.lab.current_tab()
     }
 
     fn switch_tabs(&mut self) {
@@ -359,11 +367,10 @@ impl Walker {
             }
             None => {
                 let query = self.lab.eval("return location.search + location.hash");
-                self.lab.open_tab();
-                self.lab.run_in_every_document(&format!("{OBEY_FULL_STORAGE}(window);{EYES}"));
+                let handle = self.open_tab();
                 self.lab.open(query.as_str().expect("a query"));
                 self.lab.call_cdp("Page.resetNavigationHistory", json!({}));
-                Tab { handle: self.lab.current_tab(), ..Tab::default() }
+                Tab { handle, ..Tab::default() }
             }
         };
         self.other_tab = Some(std::mem::replace(&mut self.tab, next));

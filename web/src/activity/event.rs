@@ -7,9 +7,8 @@ use super::lesson::update::LessonEvent;
 use super::link::Link;
 use super::puzzle::update::PuzzleEvent;
 use super::story::update::StoryEvent;
-use frame::Action;
 use frame::session::{Event, SessionInput};
-use frame::{FromLab, StepEvaluation};
+use frame::{Action, FromLab, StepEvaluation};
 use why::Question;
 
 pub(crate) enum SessionEvent {

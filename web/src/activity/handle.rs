@@ -14,13 +14,12 @@ use super::state::State;
 use super::story::update::StoryEvent;
 use super::workbench::Event;
 use super::workbench::library::Resource;
-use super::workbench::page::Dialog;
-use super::workbench::page::PageEvent;
+use super::workbench::page::{Dialog, PageEvent};
 use super::workbench::terminal::TerminalEvent;
 use crate::session::handle::{Request, SessionHandle, SessionOwner};
 use crate::session::section::Section;
 use crate::views::board::BoardEvent;
-use crate::widgets::Handle;
+use crate::widgets::{Handle, capture, keep};
 use frame::Scene;
 use std::cell::Ref;
 use std::rc::Rc;
@@ -97,28 +96,6 @@ impl ActivityHandle {
         let page = self.clone();
         Callback::from(move |_| page.send(message.clone()))
     }
-
-    pub(crate) fn render_button(
-        &self,
-        text: AttrValue,
-        class: &'static str,
-        testid: &'static str,
-        message: impl Into<Message> + Clone + 'static,
-    ) -> Html {
-        let onclick: Callback<MouseEvent> = self.callback(message);
-        html! { <button key={testid} {class} data-testid={testid} {onclick}>{ text }</button> }
-    }
-}
-
-/// A button whose action is decided when it is pressed.
-pub(crate) fn render_button(
-    page: &ActivityHandle,
-    text: AttrValue,
-    class: &'static str,
-    testid: &'static str,
-    action: fn(&ActivityHandle),
-) -> Html {
-    html! { <button key={testid} {class} data-testid={testid} onclick={page.on_click(action)}>{ text }</button> }
 }
 
 macro_rules! message_from {
@@ -150,4 +127,17 @@ impl From<Link> for PageRequest {
     fn from(link: Link) -> PageRequest {
         PageRequest::Open(link)
     }
+}
+
+/// Redraws a running clock every second, and lets the store see the date.
+#[hook]
+pub(crate) fn use_ticks(page: &ActivityHandle, is_running: bool) {
+    let redraw = use_force_update();
+    let tick = capture!([page], move || {
+        page.send(LearnerEvent::Tick);
+        redraw.force_update();
+    });
+    use_effect_with(is_running, move |is_running| {
+        keep(is_running.then(|| gloo::timers::callback::Interval::new(1000, tick)))
+    });
 }

@@ -1,8 +1,7 @@
 //! The parts of the slide that a presentation shows. Pure.
 
-use super::lesson::LessonState;
 use super::lesson::slides::{Slide, has_picture};
-use super::lesson::{Phase, timed};
+use super::lesson::{LessonState, Phase, timed};
 use super::state::State;
 use super::workbench::layout::Pane;
 use crate::terminal::console::transcript::{Page, pages_of_commands};

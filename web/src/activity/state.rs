@@ -290,8 +290,7 @@ mod tests {
     use crate::session::HOST;
 
     use crate::views::Tab;
-    use frame::Frame;
-    use frame::{CommandEnd, MemberView, Role, Status};
+    use frame::{CommandEnd, Frame, MemberView, Role, Status};
 
     fn state() -> State {
         State::new(crate::session::params::parse("?members=3"))

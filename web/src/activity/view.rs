@@ -2,12 +2,14 @@
 
 use super::Activity;
 use super::drill::linearizability::LinearizabilityDialog;
+use super::guide::review::render_review_button;
 use super::learner::LearnerEvent;
 use super::learner::next::Course;
 use super::lesson::LessonState;
 use super::lesson::view::handout::Handout;
 use super::lesson::view::step_bar::StepBar;
 use super::link::Link;
+pub(crate) use super::puzzle::page::render_manual_mode;
 use super::screen::Page;
 use super::workbench::page::PageState;
 use crate::activity::drill::DrillState;
@@ -18,15 +20,14 @@ use crate::activity::lesson::view::end::FinishedChapter;
 use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
 use crate::activity::lesson::{Phase, incident};
 use crate::activity::screen::Stage;
+use crate::activity::state::State;
 use crate::activity::story::view::render_story;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::Dialog;
-
-use super::guide::review::render_review_button;
-use crate::activity::state::State;
 use crate::browser::today;
 use crate::session::branches::Branches;
 use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::text::render_translated;
 use draw::library::{Category, Path};
 use std::rc::Rc;
@@ -54,10 +55,6 @@ pub(crate) fn render_handout(page: ActivityHandle, state: &State) -> Html {
     // A scenario's handout would print its solution.
     let learning = state.lesson().filter(|it| it.allows_help() && it.is_guiding());
     html! { <Handout {page} lesson={learning.and_then(|it| it.lesson.clone())} /> }
-}
-
-pub(crate) fn render_board(page: ActivityHandle, state: &State) -> Html {
-    super::puzzle::page::render_manual_mode(page, state)
 }
 
 pub(crate) fn render_linearizability(page: ActivityHandle, state: &State) -> Html {
@@ -154,11 +151,10 @@ fn render_path_choices(page: &ActivityHandle, state: &State) -> Vec<Html> {
             page.send(LearnerEvent::ChoosePath(id.clone()));
             page.send(Link::lesson(&lesson));
         });
-        Some(html! {
-            <button data-testid={format!("story-path-{}", path.id)} {onclick}>
-                { render_translated(&path.titles) }
-            </button>
-        })
+        Some(
+            button(format!("story-path-{}", path.id), render_translated(&path.titles))
+                .on_click(onclick),
+        )
     };
     course.contents.paths.iter().filter_map(choice).collect()
 }

@@ -1,6 +1,6 @@
 //! `window.etcdlab`: the page API, as `docs/page-api.md` documents it.
 
-use super::benchmark::Load;
+use super::benchmark::{Load, measure_barrier, measure_load};
 use super::controller::Controller;
 use super::controller::address::page_url;
 use super::controller::effects::notify;
@@ -10,9 +10,9 @@ use crate::activity::event::Signal;
 use crate::activity::state::State;
 use crate::activity::update::Input;
 use crate::activity::workbench::Event;
-use crate::browser::dom::{get_property, set_property};
+use crate::browser::dom::{get_property, object, set_property};
 use crate::browser::language::current_language;
-use crate::browser::promise::{Deferred, rejected_promise};
+use crate::browser::promise::Deferred;
 use crate::session::HOST;
 use crate::session::branches::branch_label;
 use crate::session::replay::ReplayEvent;
@@ -20,10 +20,10 @@ use frame::{
     Action, FromLab, LoadKind, Measurement, MemberView, ProcessAction, SPEED_PPM_MAX,
     SPEED_PPM_MIN, Speed, StepTarget, ToLab,
 };
-use js_sys::{Array, Object, Promise, Reflect};
+use js_sys::{Array, Object};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
-use wasm_bindgen::closure::{Closure, WasmClosure};
+use wasm_bindgen::closure::Closure;
 
 /// Incremented when the API changes in a way that callers could notice.
 const VERSION: u32 = 1;
@@ -36,101 +36,63 @@ pub(crate) fn install(controller: &Rc<Controller>) {
     let api = Object::new();
     set_property(&api, "version", VERSION);
     set_property(&api, "ready", &controller.ready.promise);
-    let this = Rc::clone(controller);
-    define_method::<dyn Fn(JsValue, JsValue) -> Promise>(
-        &api,
-        "exec",
-        Closure::new(move |line: JsValue, options: JsValue| exec(&this, &line, &options)),
-    );
-    let this = Rc::clone(controller);
-    define_method::<dyn Fn(JsValue)>(
-        &api,
-        "interrupt",
-        Closure::new(move |host: JsValue| {
-            this.interrupt(&host.as_string().unwrap_or_else(|| HOST.into()), None);
-        }),
-    );
-    let this = Rc::clone(controller);
-    define_method::<dyn Fn() -> JsValue>(
-        &api,
-        "state",
-        Closure::new(move || state_to_js(&this.state())),
-    );
-    let this = Rc::clone(controller);
-    define_method::<dyn Fn(JsValue) -> Promise>(
-        &api,
-        "act",
-        Closure::new(move |action: JsValue| {
-            perform_action(&this, &action)
-                .map_or_else(|text| rejected_promise(&text), |deferred| deferred.promise)
-        }),
-    );
-    let this = Rc::clone(controller);
-    let link = move |options: JsValue| {
-        if get_property(&options, "moment").is_truthy() {
-            link_to_moment(&this)
-        } else {
-            page_url(&this)
-        }
-    };
-    define_method::<dyn Fn(JsValue) -> String>(&api, "link", Closure::new(link));
-    let this = Rc::clone(controller);
-    define_method::<dyn Fn() -> Promise>(
-        &api,
-        "traceHash",
-        Closure::new(move || this.trace_hash().promise),
-    );
-    let this = Rc::clone(controller);
-    define_method::<dyn Fn() -> Promise>(
-        &api,
-        "workers",
-        Closure::new(move || this.request_worker_reports().promise),
-    );
-    let this = Rc::clone(controller);
-    let checkpoints = Closure::new(move || this.request_checkpoints().promise);
-    define_method::<dyn Fn() -> Promise>(&api, "checkpoints", checkpoints);
-    let this = Rc::clone(controller);
-    define_method::<dyn Fn(JsValue) -> Promise>(
-        &api,
-        "measure",
-        Closure::new(move |options: JsValue| {
-            let given = |name: &str, default: u32, min: u32, max: u32| {
-                get_number(&options, name).map_or(default, |number| number as u32).clamp(min, max)
-            };
-            let defaults = Load::default();
-            let word =
-                get_string(&options, "load").unwrap_or_else(|| defaults.kind.as_str().into());
-            let Some(kind) = LoadKind::parse(&word) else {
-                return rejected_promise(&format!("unknown load '{word}'"));
-            };
-            let load = Load {
-                kind,
-                warm_ms: given("warmMs", defaults.warm_ms, 0, 60_000),
-                wall_ms: given("wallMs", defaults.wall_ms, 1, 60_000),
-                in_flight: given("inFlight", defaults.in_flight, 1, 65_536),
-            };
-            crate::app::benchmark::measure_load(&this, load).promise
-        }),
-    );
-    let this = Rc::clone(controller);
-    define_method::<dyn Fn(JsValue) -> Promise>(
-        &api,
-        "measureBarrier",
-        Closure::new(move |options: JsValue| {
-            let rounds = get_number(&options, "rounds").unwrap_or(1000.0).clamp(1.0, 100_000.0);
-            crate::app::benchmark::measure_barrier(&this, rounds as u32).promise
-        }),
-    );
+    for (name, method) in METHODS {
+        let controller = Rc::clone(controller);
+        let call = move |first: JsValue, second: JsValue| method(&controller, &first, &second);
+        // The API lives as long as the page.
+        set_property(&api, name, Closure::<dyn Fn(_, _) -> _>::new(call).into_js_value());
+    }
+    set_property(&js_sys::global(), "etcdlab", api);
+}
+
+type Method = fn(&Rc<Controller>, &JsValue, &JsValue) -> JsValue;
+
+const METHODS: [(&str, Method); 11] = [
+    ("exec", |controller, line, options| exec(controller, line, options).into()),
+    ("interrupt", |controller, host, _| {
+        controller.interrupt(&host.as_string().unwrap_or_else(|| HOST.into()), None);
+        JsValue::UNDEFINED
+    }),
+    ("state", |controller, _, _| state_to_js(&controller.state())),
+    ("act", |controller, action, _| {
+        perform_action(controller, action).unwrap_or_else(|text| Deferred::rejected(&text)).into()
+    }),
+    ("link", |controller, options, _| {
+        let has_moment = get_property(options, "moment").is_truthy();
+        if has_moment { link_to_moment(controller) } else { page_url(controller) }.into()
+    }),
+    ("traceHash", |controller, _, _| controller.call(|call| ToLab::TraceHash { call }).into()),
+    ("workers", |controller, _, _| controller.call(|call| ToLab::Workers { call }).into()),
+    ("checkpoints", |controller, _, _| controller.call(|call| ToLab::Checkpoints { call }).into()),
+    ("measure", |controller, options, _| measure(controller, options).into()),
+    ("measureBarrier", |controller, options, _| {
+        let rounds = get_number(options, "rounds").unwrap_or(1000.0).clamp(1.0, 100_000.0);
+        measure_barrier(controller, rounds as u32).into()
+    }),
     // Only `course-solutions.js` uses this one.
-    let this = Rc::clone(controller);
-    let prove = move |puzzle: JsValue| {
-        let (call, deferred) = this.register_call();
-        this.connection
-            .send(&ToLab::ProvePuzzle { call, puzzle: js_sys::Uint8Array::from(puzzle).to_vec() });
-        deferred.promise
+    ("provePuzzle", |controller, puzzle, _| {
+        let puzzle = js_sys::Uint8Array::new(puzzle).to_vec();
+        controller.call(|call| ToLab::ProvePuzzle { call, puzzle }).into()
+    }),
+];
+
+fn measure(controller: &Rc<Controller>, options: &JsValue) -> Deferred {
+    let given = |name: &str, default: u32, min: u32, max: u32| {
+        get_number(options, name).map_or(default, |number| number as u32).clamp(min, max)
     };
-    define_method::<dyn Fn(JsValue) -> Promise>(&api, "provePuzzle", Closure::new(prove));
-    let _ = Reflect::set(&js_sys::global(), &"etcdlab".into(), &api);
+    let defaults = Load::default();
+    let word = get_string(options, "load").unwrap_or_else(|| defaults.kind.as_str().into());
+    let Some(kind) = LoadKind::parse(&word) else {
+        return Deferred::rejected(&format!("unknown load '{word}'"));
+    };
+
+    let load = Load {
+        kind,
+        warm_ms: given("warmMs", defaults.warm_ms, 0, 60_000),
+        wall_ms: given("wallMs", defaults.wall_ms, 1, 60_000),
+        in_flight: given("inFlight", defaults.in_flight, 1, 65_536),
+    };
+    measure_load(controller, load)
 }
 
 /// Passes a terminal's output to `etcdlab.onoutput`. Tips and line reports go to `etcdlab.onremark`,
@@ -165,14 +127,9 @@ pub(crate) fn notify_listeners(controller: &Controller, message: &FromLab) {
     let _ = js_sys::Function::from(listener).call1(&JsValue::UNDEFINED, &event);
 }
 
-fn define_method<T: WasmClosure + ?Sized>(api: &Object, name: &str, closure: Closure<T>) {
-    // The API lives as long as the page.
-    set_property(api, name, closure.into_js_value());
-}
-
-fn exec(controller: &Rc<Controller>, line: &JsValue, options: &JsValue) -> Promise {
+fn exec(controller: &Rc<Controller>, line: &JsValue, options: &JsValue) -> Deferred {
     let Some(line) = line.as_string() else {
-        return rejected_promise("exec needs a line as its first argument");
+        return Deferred::rejected("exec needs a line as its first argument");
     };
     let host = get_string(options, "host").unwrap_or_else(|| HOST.into());
     // A machine's first console is named after the machine, without a number.
@@ -181,7 +138,7 @@ fn exec(controller: &Rc<Controller>, line: &JsValue, options: &JsValue) -> Promi
     let line = crate::app::controller::hidden_lines::prepare_entry(controller, &host, line);
     notify(controller, Signal::Unattended);
     notify(controller, Signal::LineEntered(line.clone()));
-    submit_unattended(controller, Input::Line { host, line }).promise
+    submit_unattended(controller, Input::Line { host, line })
 }
 
 fn perform_action(controller: &Rc<Controller>, action: &JsValue) -> Result<Deferred, String> {
@@ -227,23 +184,23 @@ fn branch_name(branch: usize) -> String {
 }
 
 fn number_option(options: &JsValue, name: &str) -> Option<u32> {
-    let value = Reflect::get(options, &name.into()).ok()?.as_f64()?;
+    let value = get_number(options, name)?;
     (value.fract() == 0.0 && value >= 0.0).then_some(value as u32)
 }
 
 /// The result of `measure`.
 pub(crate) fn measurement_to_js(result: &Measurement) -> JsValue {
-    let object = Object::new();
-    set_property(&object, "done", result.done as f64);
-    set_property(&object, "failed", result.failed as f64);
-    set_property(&object, "wall_us", result.wall_us as f64);
-    set_property(&object, "virtual_us", result.virtual_us as f64);
-    set_property(&object, "events", result.events as f64);
-    set_property(&object, "in_flight", result.in_flight);
-    set_property(&object, "value_bytes", result.value_bytes);
-    set_property(&object, "memory_bytes", result.memory_bytes as f64);
-    set_property(&object, "per_second", ops_per_second(result) as f64);
-    object.into()
+    object! {
+        done: result.done as f64,
+        failed: result.failed as f64,
+        wall_us: result.wall_us as f64,
+        virtual_us: result.virtual_us as f64,
+        events: result.events as f64,
+        in_flight: result.in_flight,
+        value_bytes: result.value_bytes,
+        memory_bytes: result.memory_bytes as f64,
+        per_second: ops_per_second(result) as f64,
+    }
 }
 
 /// Completed operations per second of wall time.
@@ -252,37 +209,25 @@ pub(crate) fn ops_per_second(result: &Measurement) -> u64 {
 }
 
 fn state_to_js(state: &State) -> JsValue {
-    let frame = &state.session.frame;
-    let object = Object::new();
-    set_property(&object, "time_ms", (frame.time_us / 1000) as f64);
-    set_property(&object, "seed", seed_to_js(frame.seed));
-    set_property(&object, "profile", &frame.profile);
-    set_property(&object, "branch", branch_name(state.session.branches.current));
-    let names: Vec<String> = (0..state.session.branches.all.len()).map(branch_name).collect();
-    set_property(&object, "branches", strings_to_js(&names));
-    set_property(
-        &object,
-        "end_ms",
-        (state.session.end_us(state.session.branches.current) / 1000) as f64,
-    );
-    set_property(&object, "held", frame.held);
-    set_property(&object, "events", frame.events as f64);
-    set_property(&object, "violations", strings_to_js(&frame.violations));
-    set_property(
-        &object,
-        "losses",
-        frame.losses.iter().map(|loss| JsValue::from(loss.text())).collect::<Array>(),
-    );
-    let members = Array::new();
-    // Before the first frame nothing is known of any member.
-    for view in frame.members.iter().filter(|_| state.session.started) {
-        members.push(&member_to_js(view));
-    }
-    set_property(&object, "members", members);
+    let session = &state.session;
+    let frame = &session.frame;
     let host = frame.hosts.first();
-    set_property(&object, "busy", host.is_some_and(|host| host.busy));
-    set_property(&object, "reading", host.is_some_and(|host| host.reading));
-    object.into()
+    object! {
+        time_ms: (frame.time_us / 1000) as f64,
+        seed: seed_to_js(frame.seed),
+        profile: &frame.profile,
+        branch: branch_name(session.branches.current),
+        branches: to_array((0..session.branches.all.len()).map(branch_name)),
+        end_ms: (session.end_us(session.branches.current) / 1000) as f64,
+        held: frame.held,
+        events: frame.events as f64,
+        violations: to_array(frame.violations.iter()),
+        losses: to_array(frame.losses.iter().map(|loss| loss.text())),
+        // Before the first frame nothing is known of any member.
+        members: to_array(frame.members.iter().filter(|_| session.started).map(member_to_js)),
+        busy: host.is_some_and(|host| host.busy),
+        reading: host.is_some_and(|host| host.reading),
+    }
 }
 
 /// The seed as a number if JavaScript can represent it exactly, otherwise as a decimal string.
@@ -292,26 +237,24 @@ fn seed_to_js(seed: u64) -> JsValue {
 }
 
 fn member_to_js(view: &MemberView) -> JsValue {
-    let object = Object::new();
-    set_property(&object, "name", &view.name);
-    set_property(&object, "id", format!("{:x}", view.id));
-    let cluster =
-        if view.cluster_id == 0 { String::new() } else { format!("{:x}", view.cluster_id) };
-    set_property(&object, "cluster_id", cluster);
-    set_property(&object, "role", view.role.as_str());
-    set_property(&object, "status", view.status.as_str());
-    set_property(&object, "reason", &view.reason);
-    set_property(&object, "term", view.term as f64);
-    set_property(&object, "commit", view.commit as f64);
-    set_property(&object, "applied", view.applied as f64);
-    set_property(&object, "endpoint", &view.client_endpoint);
-    set_property(&object, "version", &view.version);
-    set_property(&object, "machine", &view.machine);
-    object.into()
+    object! {
+        name: &view.name,
+        id: format!("{:x}", view.id),
+        cluster_id: if view.cluster_id == 0 { String::new() } else { format!("{:x}", view.cluster_id) },
+        role: view.role.as_str(),
+        status: view.status.as_str(),
+        reason: &view.reason,
+        term: view.term as f64,
+        commit: view.commit as f64,
+        applied: view.applied as f64,
+        endpoint: &view.client_endpoint,
+        version: &view.version,
+        machine: &view.machine,
+    }
 }
 
-fn strings_to_js(list: &[String]) -> Array {
-    list.iter().map(JsValue::from).collect()
+fn to_array(items: impl Iterator<Item: Into<JsValue>>) -> Array {
+    items.map(Into::into).collect()
 }
 
 /// Parses an action. The error describes why it is invalid.

@@ -1,9 +1,10 @@
 //! Keeps the focus on the page. If the focused control disappears or is disabled, the browser drops the
 //! focus, and a keyboard has to start again from the top. The control's pane takes it instead.
 
-use crate::browser::dom::{is_touch_screen, is_visible};
+use crate::browser::dom::{elements, is_touch_screen, is_visible};
 use gloo::events::EventListener;
 use gloo::timers::callback::Interval;
+use gloo::utils::document;
 use std::cell::{Cell, RefCell};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, Node};
@@ -19,14 +20,13 @@ thread_local! {
 
 /// Listens on the document for as long as the page lives.
 pub(crate) fn install() {
-    let Some(document) = web_sys::window().and_then(|it| it.document()) else { return };
-    EventListener::new(&document, "focusin", |event| {
+    EventListener::new(&document(), "focusin", |event| {
         let element = event.target().and_then(|it| it.dyn_into::<Element>().ok());
         FOCUSED.set(element.map(|it| (it.clone(), it.closest(PANES).ok().flatten())));
     })
     .forget();
     // The user may click beside it.
-    EventListener::new(&document, "mousedown", |event| {
+    EventListener::new(&document(), "mousedown", |event| {
         let target = event.target().and_then(|it| it.dyn_into::<Node>().ok());
         let is_beside =
             |it: &mut (Element, _)| !it.0.contains(target.as_ref()) && !event.default_prevented();
@@ -38,8 +38,7 @@ pub(crate) fn install() {
 }
 
 fn is_on_body() -> bool {
-    let active = web_sys::window().and_then(|it| it.document()?.active_element());
-    active.is_some_and(|it| it.tag_name() == "BODY")
+    document().active_element().is_some_and(|it| it.tag_name() == "BODY")
 }
 
 /// It tries again until it succeeds, because the next screen may still be loading.
@@ -56,7 +55,8 @@ fn recover() {
     if !is_touch_screen() {
         let _ = lost.unchecked_ref::<HtmlElement>().focus();
     }
-    for pane in pane.into_iter().chain(all_panes()).filter(is_visible) {
+    let others = elements("dialog, section, .story").map(Element::from);
+    for pane in pane.into_iter().chain(others).filter(is_visible) {
         if is_on_body() {
             focus_pane(pane);
         }
@@ -71,11 +71,4 @@ fn focus_pane(pane: Element) {
             .forget();
     }
     let _ = pane.unchecked_into::<HtmlElement>().focus();
-}
-
-fn all_panes() -> impl Iterator<Item = Element> {
-    let document = web_sys::window().and_then(|it| it.document());
-    let all = document.and_then(|it| it.query_selector_all("dialog, section, .story").ok());
-    all.into_iter()
-        .flat_map(|all| (0..all.length()).filter_map(move |at| all.get(at)?.dyn_into().ok()))
 }

@@ -256,7 +256,6 @@ mod tests {
             is_presenting: rng.below(2) == 0,
             is_editing: rng.below(2) == 0,
             has_words: rng.below(2) == 0,
-
             is_front_page: rng.below(2) == 0,
             ..Needs::default()
         }

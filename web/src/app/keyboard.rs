@@ -3,17 +3,13 @@
 //! Tooltips and the help dialog list each shortcut.
 
 use super::controller::Controller;
-use crate::activity::handle::ActivityHandle;
-use crate::activity::screen::Page;
-use crate::session::diagram::WalkthroughEvent;
-use crate::session::handle::{Request, SessionOwner};
-use crate::session::section::Section;
-
 use super::controller::address::follow_address;
 use super::controller::requests::focus_console;
 use super::controller::second_module::with_handle;
 use super::controller::timeline::{cycle_branch, step_back, toggle_comparison};
 use super::view::cheat_sheet::open_cheat_sheet;
+use crate::activity::handle::ActivityHandle;
+use crate::activity::screen::Page;
 use crate::activity::state::State;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
@@ -21,6 +17,9 @@ use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::address::open_section;
 use crate::browser::dom::{element_by_testid, focus_diagram, has_modal_dialog};
 use crate::place::presenting::{advance_presentation, rewind_presentation, set_presenting};
+use crate::session::diagram::WalkthroughEvent;
+use crate::session::handle::{Request, SessionOwner};
+use crate::session::section::Section;
 use crate::terminal::key_names::key_name;
 use crate::views::Tab;
 use crate::views::diagram::choices::isolate_action;
@@ -29,6 +28,7 @@ use crate::widgets::player::Command;
 use draw::texts;
 use frame::{Action, ProcessAction, Status, StepTarget};
 use gloo::events::{EventListener, EventListenerOptions};
+use gloo::utils::{document, window};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement, KeyboardEvent};
@@ -96,10 +96,9 @@ pub(crate) const LINE_KEYS: [(&str, &str); 17] = texts([
 
 /// Listens on the document for as long as the page lives.
 pub(crate) fn install(controller: &Rc<Controller>) {
-    let Some(document) = web_sys::window().and_then(|w| w.document()) else { return };
     let controller = Rc::clone(controller);
     let options = EventListenerOptions::enable_prevent_default();
-    EventListener::new_with_options(&document, "keydown", options, move |event| {
+    EventListener::new_with_options(&document(), "keydown", options, move |event| {
         let Some(key) = event.dyn_ref::<KeyboardEvent>() else { return };
         let target = key.target().and_then(|t| t.dyn_into::<Element>().ok());
         if is_paste(key) && !is_handled_elsewhere(target.as_ref(), "v", &controller) {
@@ -137,9 +136,8 @@ pub(crate) fn install(controller: &Rc<Controller>) {
 
 /// Handles the browser's Back and Forward buttons.
 pub(crate) fn follow_browser_history(controller: &Rc<Controller>) {
-    let Some(window) = web_sys::window() else { return };
     let controller = Rc::clone(controller);
-    EventListener::new(&window, "popstate", move |_| {
+    EventListener::new(&window(), "popstate", move |_| {
         // A dialog belongs to the screen that was left. Hidden behind a story, it would block all input.
         controller.dispatch(PageEvent::Open(Dialog::None));
         follow_address(&controller);
@@ -173,8 +171,7 @@ fn forward_to_console(controller: &Rc<Controller>, letter: &str) -> bool {
     else {
         return false;
     };
-    let document = web_sys::window().and_then(|w| w.document());
-    let active = document.and_then(|document| document.active_element());
+    let active = document().active_element();
     // The browser inserts the letter into the focused field, but a hidden field cannot take the
     // focus.
     let is_there = active.is_some_and(|active| field.is_same_node(Some(&active)));

@@ -99,15 +99,13 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::Blackholes => {
             html! { <Blackholes {controller} frame={state.session.diagram.stable_frame.clone()} /> }
         }
-        LazyComponent::CheatSheet => {
-            html! {
-                <CheatSheet
-                    {controller}
-                    open={state.page.dialog == Dialog::CheatSheet}
-                    cheats={state.page.cheat_sheet.clone()}
-                />
-            }
-        }
+        LazyComponent::CheatSheet => html! {
+            <CheatSheet
+                {controller}
+                open={state.page.dialog == Dialog::CheatSheet}
+                cheats={state.page.cheat_sheet.clone()}
+            />
+        },
         LazyComponent::BranchControls => {
             let compared = state.session.timeline.comparison.as_ref().map(|it| it.other);
             html! {
@@ -124,26 +122,22 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::Timeline => {
             html! { <Timeline ..TimelineProps::from_state(controller, state) /> }
         }
-        LazyComponent::StartDialog => {
-            html! {
-                <StartDialog
-                    {controller}
-                    open={state.page.dialog == Dialog::Start}
-                    frame={state.session.diagram.stable_frame.clone()}
-                    options={state.session.params.options.clone()}
-                    library={state.page.library.clone()}
-                />
-            }
-        }
-        LazyComponent::Editor => {
-            html! {
-                <Editor
-                    terminal={controller.terminal()}
-                    editing={state.edited_file().cloned()}
-                    is_paused={state.session.diagram.shown_frame.held}
-                />
-            }
-        }
+        LazyComponent::StartDialog => html! {
+            <StartDialog
+                {controller}
+                open={state.page.dialog == Dialog::Start}
+                frame={state.session.diagram.stable_frame.clone()}
+                options={state.session.params.options.clone()}
+                library={state.page.library.clone()}
+            />
+        },
+        LazyComponent::Editor => html! {
+            <Editor
+                terminal={controller.terminal()}
+                editing={state.edited_file().cloned()}
+                is_paused={state.session.diagram.shown_frame.held}
+            />
+        },
 
         LazyComponent::Explanation => {
             crate::views::explanation::render_explanation(controller.session(), &state.session)
@@ -153,48 +147,40 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::Help => {
             html! { <Help {controller} open={state.page.dialog == Dialog::Help} /> }
         }
-        LazyComponent::WhatIsReal => {
-            html! {
-                <WhatIsRealDialog
-                    {controller}
-                    open={state.page.dialog == Dialog::WhatIsReal}
-                    measure={state.benchmark.clone()}
-                    frame={state.session.diagram.stable_frame.clone()}
-                />
-            }
-        }
-        LazyComponent::Kubernetes => {
-            html! {
-                <KubernetesView
-                    session={controller.session()}
-                    replies={state.session.reports.control_plane.clone()}
-                    frame={state.session.diagram.stable_frame.clone()}
-                />
-            }
-        }
-        LazyComponent::KubernetesHeadline => {
-            html! {
-                <KubernetesHeadline
-                    session={controller.session()}
-                    replies={state.session.reports.control_plane.clone()}
-                    frame={state.session.diagram.stable_frame.clone()}
-                    alarms={state.session.reports.alarms.clone()}
-                    is_setting_up={state.session.is_setting_up_scene()}
-                />
-            }
-        }
+        LazyComponent::WhatIsReal => html! {
+            <WhatIsRealDialog
+                {controller}
+                open={state.page.dialog == Dialog::WhatIsReal}
+                measure={state.benchmark.clone()}
+                frame={state.session.diagram.stable_frame.clone()}
+            />
+        },
+        LazyComponent::Kubernetes => html! {
+            <KubernetesView
+                session={controller.session()}
+                replies={state.session.reports.control_plane.clone()}
+                frame={state.session.diagram.stable_frame.clone()}
+            />
+        },
+        LazyComponent::KubernetesHeadline => html! {
+            <KubernetesHeadline
+                session={controller.session()}
+                replies={state.session.reports.control_plane.clone()}
+                frame={state.session.diagram.stable_frame.clone()}
+                alarms={state.session.reports.alarms.clone()}
+                is_setting_up={state.session.is_setting_up_scene()}
+            />
+        },
         LazyComponent::Guide => guides::render_guide(&page, state),
         LazyComponent::Library => crate::place::library::view::render_library(&page, state),
-        LazyComponent::Machines => {
-            html! {
-                <Machines
-                    frame={state.session.diagram.stable_frame.clone()}
-                    selected={state.session.diagram.selected.clone()}
-                />
-            }
-        }
+        LazyComponent::Machines => html! {
+            <Machines
+                frame={state.session.diagram.stable_frame.clone()}
+                selected={state.session.diagram.selected.clone()}
+            />
+        },
         LazyComponent::Linearizability => guides::render_linearizability(page, state),
-        LazyComponent::ManualMode => guides::render_board(page, state),
+        LazyComponent::ManualMode => guides::render_manual_mode(page, state),
         LazyComponent::Story => {
             guides::render_own_page(&page, state, render_language_select(&controller, "story-language"))
         }
@@ -217,7 +203,6 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             is_guided: state.screen().is_guiding,
             session: controller.session(),
             state: &state.session,
-
             offers_explanations: state.offers_explanations(),
         }),
         LazyComponent::Teaching => {
@@ -228,15 +213,13 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             html! { <Share {controller} open={state.page.dialog == Dialog::Share} /> }
         }
         LazyComponent::SetupNotice => render_terminal_notice(&controller, state),
-        LazyComponent::Snapshot => {
-            html! {
-                <SnapshotExplorer
-                    {controller}
-                    open={state.page.dialog == Dialog::Snapshot}
-                    file={crate::app::snapshot::input::chosen_file()}
-                />
-            }
-        }
+        LazyComponent::Snapshot => html! {
+            <SnapshotExplorer
+                {controller}
+                open={state.page.dialog == Dialog::Snapshot}
+                file={crate::app::snapshot::input::chosen_file()}
+            />
+        },
         LazyComponent::Work => crate::place::work::render_dialogs(&page, state),
         LazyComponent::Title => crate::place::title::render_title(state),
         LazyComponent::NextLesson => html! {
@@ -260,16 +243,14 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                 />
             }
         }
-        LazyComponent::SceneIntro => {
-            html! {
-                <SceneIntro
-                    {controller}
-                    scene={state.session.params.scene.clone()}
-                    hidden={state.has_steps()
-                        || state.shows_demonstration_editor()}
-                />
-            }
-        }
+        LazyComponent::SceneIntro => html! {
+            <SceneIntro
+                {controller}
+                scene={state.session.params.scene.clone()}
+                hidden={state.has_steps()
+                    || state.shows_demonstration_editor()}
+            />
+        },
     }
 }
 

@@ -20,19 +20,17 @@ use crate::activity::learner::Learner;
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::storage::Stores;
 use gloo::events::EventListener;
+use gloo::utils::window;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
 
 /// Runs when the module is instantiated: starts the session, installs the page API, draws.
 #[wasm_bindgen(start)]
 fn start() {
-    let Some(window) = web_sys::window() else { return };
-    crate::session::conductor::initial_translations()
-        .iter()
-        .for_each(crate::browser::language::install_translations);
+    crate::browser::language::install_translations(&crate::browser::boot::get("words"));
     let attached = crate::session::conductor::attached_options();
     let is_attached = attached.is_some();
-    let search = attached.unwrap_or_else(|| crate::app::share::url_query(&window));
+    let search = attached.unwrap_or_else(|| crate::app::share::url_query());
     let params =
         crate::session::params::Params { is_attached, ..crate::session::params::parse(&search) };
 
@@ -56,15 +54,15 @@ fn start() {
     crate::app::menus::install();
     crate::app::focus::install();
     frame_links::install(&controller);
-    crate::browser::files::refuse_stray_drops(&window);
+    crate::browser::files::refuse_stray_drops(&window());
     crate::app::keyboard::install(&controller);
     crate::app::keyboard::follow_browser_history(&controller);
     crate::app::controller::idle::install(&controller);
     crate::app::controller::replay::install(&controller);
     crate::app::share::install(&controller);
-    watch_reduced_motion(&window, &controller);
+    watch_reduced_motion(&window(), &controller);
     controller.connect();
-    let root = window.document().and_then(|d| d.get_element_by_id("app"));
+    let root = window().document().and_then(|d| d.get_element_by_id("app"));
     if let Some(root) = root {
         let props = crate::app::view::AppProps {
             controller: crate::app::controller::handle::ControllerHandle::new(&controller),

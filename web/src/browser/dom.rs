@@ -1,20 +1,19 @@
 //! Finding and focusing elements, and the properties of JavaScript objects.
 
 use gloo::timers::callback::Timeout;
+use gloo::utils::{document, window};
 use js_sys::{Object, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{HtmlElement, MouseEvent};
 
 /// Whether a modal dialog is open. It owns the keys.
 pub(crate) fn has_modal_dialog() -> bool {
-    web_sys::window().and_then(|it| it.document()?.query_selector("dialog:modal").ok()?).is_some()
+    element_by_selector("dialog:modal").is_some()
 }
 
 /// The element with this test id.
 pub(crate) fn element_by_testid(testid: &str) -> Option<HtmlElement> {
-    let document = web_sys::window()?.document()?;
-    let found = document.query_selector(&format!("[data-testid={testid}]")).ok()??;
-    found.dyn_into().ok()
+    element_by_selector(&format!("[data-testid={testid}]"))
 }
 
 /// The CSS selector of the diagram.
@@ -23,14 +22,13 @@ const DIAGRAM_SELECTOR: &str = ".picture";
 /// Focuses the diagram, or one member in it, which makes letters act as shortcuts.
 pub(crate) fn focus_diagram(member: Option<&str>) {
     let member = member.map(|name| format!("{DIAGRAM_SELECTOR} [data-name=\"{name}\"]"));
-    let document = web_sys::window().and_then(|w| w.document());
-    let find = |selector| document.as_ref()?.query_selector(selector).ok()?;
+    let find = |selector| document().query_selector(selector).ok()?;
     // A hidden diagram cannot take the focus.
     for found in [member.as_deref().unwrap_or(DIAGRAM_SELECTOR), ".shortcut-target"].map(find) {
         let Some(found) = found else { continue };
         // SVG elements have the same `focus` method.
         let _ = found.unchecked_ref::<HtmlElement>().focus();
-        if document.as_ref().and_then(|it| it.active_element()) == Some(found) {
+        if document().active_element() == Some(found) {
             return;
         }
     }
@@ -56,17 +54,39 @@ pub(crate) fn set_property(object: &Object, name: &str, value: impl Into<JsValue
 }
 
 pub(crate) fn is_touch_screen() -> bool {
-    let query = web_sys::window().and_then(|it| it.match_media("(pointer: coarse)").ok()?);
-    query.is_some_and(|query| query.matches())
+    matches_media("(pointer: coarse)")
+}
+
+/// An element that is missing or hidden does not take the focus.
+pub(crate) fn focus(element: Option<HtmlElement>) {
+    let _ = element.map(|it| it.focus());
+}
+
+pub(crate) fn matches_media(query: &str) -> bool {
+    window().match_media(query).ok().flatten().is_some_and(|it| it.matches())
+}
+
+pub(crate) fn elements(selector: &str) -> impl Iterator<Item = HtmlElement> + use<> {
+    let all = document().query_selector_all(selector).into_iter();
+    all.flat_map(|all| (0..all.length()).filter_map(move |at| all.get(at)?.dyn_into().ok()))
+}
+
+/// The value of the field or the list that an event comes from.
+pub(crate) fn field_value(event: &web_sys::Event) -> String {
+    event.target().and_then(|it| get_property(&it, "value").as_string()).unwrap_or_default()
+}
+
+/// The event's target, or its nearest ancestor, that matches a selector.
+pub(crate) fn closest(event: &web_sys::Event, selector: &str) -> Option<web_sys::Element> {
+    event.target()?.dyn_into::<web_sys::Element>().ok()?.closest(selector).ok()?
 }
 
 pub(crate) fn element_by_selector(selector: &str) -> Option<HtmlElement> {
-    web_sys::window()?.document()?.query_selector(selector).ok()??.dyn_into().ok()
+    document().query_selector(selector).ok()??.dyn_into().ok()
 }
 
 pub(crate) fn is_mac() -> bool {
-    let platform = web_sys::window().and_then(|it| it.navigator().platform().ok());
-    platform.is_some_and(|name| name.starts_with("Mac"))
+    window().navigator().platform().is_ok_and(|name| name.starts_with("Mac"))
 }
 
 /// How long to wait for a change to be rendered, in wall time.
@@ -76,15 +96,11 @@ const RENDER_DELAY_MS: u32 = 50;
 /// list, in the order of preference.
 pub(crate) fn restore_lost_focus(selectors: String) {
     Timeout::new(RENDER_DELAY_MS, move || {
-        let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
-        let active = document.active_element().filter(is_visible);
+        let active = document().active_element().filter(is_visible);
         if active.is_some_and(|active| active.closest(HOLDS_FOCUS).is_ok_and(|at| at.is_some())) {
             return;
         }
-        let matches = selectors.split(',').filter_map(|it| document.query_selector_all(it).ok());
-        let mut found = matches.flat_map(|all| (0..all.length()).filter_map(move |at| all.get(at)));
-        let found =
-            found.find_map(|it| it.dyn_into::<HtmlElement>().ok().filter(|it| is_visible(it)));
+        let found = selectors.split(',').flat_map(elements).find(|it| is_visible(it));
         let _ = found.map(|it| it.focus());
     })
     .forget();
@@ -97,10 +113,8 @@ const HOLDS_FOCUS: &str =
 /// Puts the focus on the step's title, so that its text is read from there and keys work.
 pub(crate) fn focus_title() {
     Timeout::new(RENDER_DELAY_MS, || {
-        if let Some(title) = element_by_testid("lesson-title") {
-            // On a small screen it may not be shown.
-            let _ = title.focus();
-        }
+        // On a small screen it may not be shown.
+        focus(element_by_testid("lesson-title"));
     })
     .forget();
 }
@@ -109,3 +123,13 @@ pub(crate) fn focus_title() {
 pub(crate) fn is_visible(element: &web_sys::Element) -> bool {
     element.get_bounding_client_rect().width() > 0.0
 }
+
+/// A plain object with these properties.
+macro_rules! object {
+    ($($name:ident: $value:expr),* $(,)?) => {{
+        let object = js_sys::Object::new();
+        $($crate::browser::dom::set_property(&object, stringify!($name), $value);)*
+        wasm_bindgen::JsValue::from(object)
+    }};
+}
+pub(crate) use object;

@@ -1,8 +1,11 @@
 //! Fetches resources on demand through `boot.js`, which knows this build's file names.
 
 use super::language::fill;
+use crate::browser::dom::get_property;
+use crate::browser::files::take_chosen_files;
 use gloo::events::EventListener;
-use js_sys::{Function, Promise, Reflect};
+use gloo::utils::window;
+use js_sys::{Function, Promise};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
@@ -37,7 +40,7 @@ pub(crate) fn call_boot(
     argument: &JsValue,
     callback: impl Fn(Result<JsValue, String>) + Clone + 'static,
 ) {
-    match boot_promise(function, argument) {
+    match super::boot::call(function, argument) {
         Some(promise) => when_settled(&promise, callback),
         None => callback(Err("boot.js does not offer it".into())),
     }
@@ -51,14 +54,10 @@ pub(crate) fn when_settled(
     let callback_clone = callback.clone();
     let read = Closure::once_into_js(move |value: JsValue| callback_clone(Ok(value)));
     let failed = Closure::once_into_js(move |error: JsValue| {
-        let text = Reflect::get(&error, &"message".into()).ok().and_then(|text| text.as_string());
+        let text = get_property(&error, "message").as_string();
         callback(Err(text.unwrap_or_else(|| fill("it could not be fetched", &[]))));
     });
-    let then = Reflect::get(promise, &"then".into()).ok().and_then(|t| t.dyn_into().ok());
-    let then: Option<Function> = then;
-    if let Some(then) = then {
-        let _ = then.call2(promise, &read, &failed);
-    }
+    let _ = Function::from(get_property(promise, "then")).call2(promise, &read, &failed);
 }
 
 /// Passes a chosen file's text, or the reason why it cannot be read, to `callback`. Invalid
@@ -73,17 +72,13 @@ pub(crate) fn read_text_file(
     });
 }
 
-/// Like [`read_text_file`], for the file that was chosen in an input. The same can then be chosen again.
+/// Like [`read_text_file`], for the file that was chosen in an input.
 pub(crate) fn read_chosen_file(
     event: &web_sys::Event,
     bytes_max: usize,
     callback: impl Fn(Result<String, String>) + Clone + 'static,
 ) {
-    let Some(input) = event.target().and_then(|it| it.dyn_into::<web_sys::HtmlInputElement>().ok())
-    else {
-        return;
-    };
-    match input.files().and_then(|files| files.get(0)) {
+    match take_chosen_files(event).pop() {
         Some(file) if file.size() > bytes_max as f64 => {
             let limit = draw::wording::format_bytes(bytes_max as u64);
             callback(Err(fill("it is larger than {0}", &[&limit])));
@@ -91,22 +86,28 @@ pub(crate) fn read_chosen_file(
         Some(file) => read_text_file(&file, callback),
         None => {}
     }
-    input.set_value("");
 }
 
 /// Passes the `detail` of each such event that the page's scripts dispatch on the window.
 pub(crate) fn listen_on_window(
     event: &'static str,
     receive: impl Fn(JsValue) + 'static,
-) -> Option<EventListener> {
-    let listener = move |event: &web_sys::Event| {
-        receive(Reflect::get(event, &"detail".into()).unwrap_or_default());
-    };
-    Some(EventListener::new(&*web_sys::window()?, event, listener))
+) -> EventListener {
+    EventListener::new(&window(), event, move |event| receive(get_property(event, "detail")))
 }
 
-fn boot_promise(function: &str, argument: &JsValue) -> Option<Promise> {
-    let boot = Reflect::get(&js_sys::global(), &"etcdlabBoot".into()).ok()?;
-    let fetch: Function = Reflect::get(&boot, &function.into()).ok()?.dyn_into().ok()?;
-    fetch.call1(&JsValue::UNDEFINED, argument).ok()?.dyn_into().ok()
+/// Calls `then` with the contents, by key, of the uploads that stored sessions' texts name.
+pub(crate) fn with_uploads(
+    texts: &str,
+    then: impl Fn(&dyn Fn(&str) -> Option<bytes::Bytes>) + Clone + 'static,
+) {
+    if !texts.contains("\nupload\t") {
+        return then(&|_| None);
+    }
+    fetch("loadUploads", Some(texts), move |uploads| {
+        then(&|key| {
+            let content = get_property(uploads.as_ref().ok()?, key);
+            Some(content.dyn_into::<js_sys::Uint8Array>().ok()?.to_vec().into())
+        })
+    });
 }

@@ -1,10 +1,13 @@
 //! Moves data between the user's computer and the page: downloads, drops and the clipboard.
 
 use super::language::fill;
+use crate::browser::dom::get_property;
+use crate::browser::fetch::when_settled;
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Timeout;
-use js_sys::{Array, Function, Reflect, Uint8Array};
-use wasm_bindgen::{JsCast, JsValue};
+use gloo::utils::{document, window};
+use js_sys::{Array, Function, Uint8Array};
+use wasm_bindgen::JsCast;
 use web_sys::{Blob, DataTransfer, DragEvent, Element, File, FileList, HtmlAnchorElement, Url};
 
 /// Saves bytes as a file on the user's computer.
@@ -14,7 +17,7 @@ pub(crate) fn download(name: &str, content: &[u8]) -> Option<()> {
     let size = blob.size();
     let binary = "application/octet-stream";
     let blob = blob.slice_with_f64_and_f64_and_content_type(0.0, size, binary).ok()?;
-    let anchor = web_sys::window()?.document()?.create_element("a").ok()?;
+    let anchor = document().create_element("a").ok()?;
     let anchor: HtmlAnchorElement = anchor.unchecked_into();
     let url = Url::create_object_url_with_blob(&blob).ok()?;
     anchor.set_href(&url);
@@ -56,18 +59,11 @@ pub(crate) fn refuse_stray_drops(window: &web_sys::Window) {
 /// Calls `then` with whether the text was copied. An insecure context has no clipboard, and the
 /// browser may refuse the write, as in a frame.
 pub(crate) fn write_clipboard(text: &str, then: impl Fn(bool) + Clone + 'static) {
-    let write = || {
-        let navigator = web_sys::window()?.navigator();
-        let clipboard = Reflect::get(&navigator, &"clipboard".into()).ok()?;
-        let write: Function =
-            Reflect::get(&clipboard, &"writeText".into()).ok()?.dyn_into().ok()?;
-        write.call1(&clipboard, &JsValue::from_str(text)).ok()?.dyn_into().ok()
-    };
-    match write() {
-        Some(promise) => {
-            crate::browser::fetch::when_settled(&promise, move |result| then(result.is_ok()))
-        }
-        None => then(false),
+    let clipboard = get_property(&window().navigator(), "clipboard");
+    let write = get_property(&clipboard, "writeText").dyn_into::<Function>();
+    match write.and_then(|it| it.call1(&clipboard, &text.into())) {
+        Ok(promise) => when_settled(&promise.into(), move |result| then(result.is_ok())),
+        Err(_) => then(false),
     }
 }
 
@@ -81,7 +77,7 @@ pub(crate) fn copy_or_select(
 ) {
     let button = click.target().and_then(|it| it.dyn_into::<Element>().ok());
     write_clipboard(text, move |is_written| {
-        let selection = web_sys::window().and_then(|it| it.get_selection().ok()?);
+        let selection = window().get_selection().ok().flatten();
         let message = match selection.zip(shown.as_ref()).filter(|_| !is_written) {
             Some((selection, shown)) => {
                 // It fails only for a node that is not in the document.
@@ -97,4 +93,13 @@ pub(crate) fn copy_or_select(
 
 pub(crate) fn collect_files(files: Option<FileList>) -> Vec<File> {
     files.iter().flat_map(|files| (0..files.length()).filter_map(|at| files.get(at))).collect()
+}
+
+/// The files that were chosen in an input. The same can then be chosen again.
+pub(crate) fn take_chosen_files(event: &web_sys::Event) -> Vec<File> {
+    let Some(input) = event.target() else { return Vec::new() };
+    let input: web_sys::HtmlInputElement = input.unchecked_into();
+    let files = collect_files(input.files());
+    input.set_value("");
+    files
 }

@@ -8,6 +8,7 @@
 //! commands, names and values, and `lang` on texts that may be in a different language.
 
 use draw::Language;
+use gloo::utils::document_element;
 use std::cell::Cell;
 use std::fmt::Display;
 use wasm_bindgen::JsValue;
@@ -65,11 +66,14 @@ pub(crate) fn render_fallback_note(text_language: &str) -> Html {
     }
 }
 
+/// The text for this count, which is its only value.
+pub(crate) fn fill_plural(count: u64, one: &'static str, other: &'static str) -> String {
+    fill(draw::plural(count, one, other), &[&count])
+}
+
 /// The code of the language, such as `de`.
 pub(crate) fn current_code() -> String {
-    let document = web_sys::window().and_then(|window| window.document());
-    let html = document.and_then(|document| document.document_element());
-    html.and_then(|html| html.get_attribute("lang")).unwrap_or_default()
+    document_element().get_attribute("lang").unwrap_or_default()
 }
 
 /// Uses these translations from the next render on. They are leaked, since users rarely switch

@@ -1,5 +1,6 @@
 //! Thin wrappers around the browser's APIs.
 
+pub(crate) mod boot;
 pub(crate) mod dom;
 pub(crate) mod fetch;
 pub(crate) mod files;

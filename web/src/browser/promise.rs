@@ -1,5 +1,6 @@
 //! A promise and the two functions that settle it.
 
+use crate::browser::dom::get_property;
 use js_sys::{Error, Function, Promise};
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
@@ -19,8 +20,8 @@ impl Deferred {
     /// The exit status and output of a command, unless its session ended first.
     pub(crate) async fn command_result(self) -> Option<(i32, String)> {
         let result = self.promise.await.ok()?;
-        let field = |name: &str| js_sys::Reflect::get(&result, &name.into()).ok();
-        Some((field("code")?.as_f64()? as i32, field("output")?.as_string()?))
+        let code = get_property(&result, "code").as_f64()?;
+        Some((code as i32, get_property(&result, "output").as_string()?))
     }
 
     pub(crate) fn new() -> Deferred {
@@ -62,7 +63,8 @@ pub(crate) fn mark_handled(promise: &Promise) {
     READ.with(|read| drop(promise.catch(read)));
 }
 
-/// A promise rejected with this error message.
-pub(crate) fn rejected_promise(text: &str) -> Promise {
-    Promise::reject(&Error::new(text))
+impl From<Deferred> for JsValue {
+    fn from(deferred: Deferred) -> JsValue {
+        deferred.promise.into()
+    }
 }

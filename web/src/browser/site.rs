@@ -1,6 +1,7 @@
 //! What the page's surroundings have decided before it starts, as attributes of the root element.
 
 use draw::library::Category;
+use gloo::utils::{document_element, window};
 use js_sys::{Function, Reflect};
 
 /// The value of `?embed=`, which `embedded.js` has checked.
@@ -49,13 +50,12 @@ pub(crate) fn has_content(category: Category) -> bool {
 
 /// `None` in native tests, which have no document.
 fn root_attribute(name: &str) -> Option<String> {
-    let window = cfg!(target_arch = "wasm32").then(web_sys::window)??;
-    window.document()?.document_element()?.get_attribute(name)
+    cfg!(target_arch = "wasm32").then(document_element)?.get_attribute(name)
 }
 
 /// How this page was reached, as `PerformanceNavigationTiming` names it.
 pub(crate) fn navigation_type() -> Option<String> {
-    let performance = web_sys::window()?.performance()?;
+    let performance = window().performance()?;
     let entries: Function = Reflect::get(&performance, &"getEntriesByType".into()).ok()?.into();
     let entries: js_sys::Array = entries.call1(&performance, &"navigation".into()).ok()?.into();
     Reflect::get(&entries.get(0), &"type".into()).ok()?.as_string()
@@ -67,6 +67,6 @@ pub(crate) fn is_reload() -> bool {
 
 /// The page's URL, without its query and its fragment.
 pub(crate) fn page_address() -> String {
-    let address = web_sys::window().and_then(|it| it.location().href().ok()).unwrap_or_default();
+    let address = window().location().href().unwrap_or_default();
     address.split(['?', '#']).next().unwrap_or_default().into()
 }

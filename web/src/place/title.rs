@@ -2,9 +2,9 @@
 
 use crate::activity::Activity;
 use crate::activity::state::State;
-use crate::browser::language::fill;
-use crate::browser::language::translate;
+use crate::browser::language::{fill, translate};
 use crate::place::library::view::cards::scene_text;
+use gloo::utils::document;
 use yew::prelude::*;
 
 pub(crate) fn render_title(state: &State) -> Html {
@@ -29,10 +29,6 @@ struct Props {
 
 #[component]
 fn DocumentTitle(Props { title }: &Props) -> Html {
-    use_effect_with(title.clone(), |title| {
-        if let Some(document) = web_sys::window().and_then(|window| window.document()) {
-            document.set_title(title);
-        }
-    });
+    use_effect_with(title.clone(), |title| document().set_title(title));
     html! { <span hidden=true /> }
 }

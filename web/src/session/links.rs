@@ -4,7 +4,6 @@ use super::params::Params;
 use crate::browser::language::fill;
 use crate::browser::site::page_address;
 use crate::widgets::text::group_digits;
-use js_sys::Reflect;
 use session_format::link::SAFE_LENGTH;
 use yew::prelude::*;
 
@@ -22,8 +21,7 @@ pub(crate) fn draft_link() -> Option<String> {
 }
 
 fn boot_text(name: &str) -> Option<String> {
-    let boot = Reflect::get(&js_sys::global(), &"etcdlabBoot".into()).ok()?;
-    Reflect::get(&boot, &name.into()).ok()?.as_string()
+    crate::browser::boot::get(name).as_string()
 }
 
 /// Adds the page's lessons to one of its own URLs, if they came in a link.

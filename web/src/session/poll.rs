@@ -3,7 +3,9 @@
 use super::handle::SessionHandle;
 use super::query::Query;
 use super::state::SessionState;
+use crate::widgets::{keep, use_watch};
 use gloo::timers::callback::Interval;
+use gloo::utils::document;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -77,10 +79,8 @@ pub(crate) fn poll(
     let mut poller = Poller::default();
     let mut call = None;
     let mut tick = move || {
-        let is_hidden =
-            web_sys::window().and_then(|it| it.document()).is_some_and(|it| it.hidden());
         let is_awaiting_reply = call.is_some_and(|call| session.connection().queries.is_open(call));
-        if !is_hidden
+        if !document().hidden()
             && poller.tick(&schedule, &session.state(), session.is_idle(), is_awaiting_reply)
         {
             ask(&session);
@@ -110,19 +110,16 @@ where
     Q: Query + Clone + PartialEq,
 {
     let newest = use_state(|| None);
-    use_effect_with((epoch, query.clone()), {
-        let session = session.clone();
-        let newest = newest.setter();
-        move |(_, query): &(u64, Option<Q>)| {
-            let interval = query.clone().map(|query| {
-                poll(session, schedule, move |session| {
-                    let asked = (session.epoch(), Some(query.clone()));
-                    let newest = newest.clone();
-                    session.ask(query.clone(), move |it| newest.set(Some((asked, Rc::new(it)))))
-                })
-            });
-            move || drop(interval)
-        }
+    let watched = (epoch, query.clone());
+    let own = (session.clone(), newest.setter());
+    use_watch(watched, own, move |(_, query): &(u64, Option<Q>), (session, newest)| {
+        keep(query.clone().map(|query| {
+            poll(session, schedule, move |session| {
+                let asked = (session.epoch(), Some(query.clone()));
+                let newest = newest.clone();
+                session.ask(query.clone(), move |it| newest.set(Some((asked, Rc::new(it)))))
+            })
+        }))
     });
     let (asked, report) = Option::clone(&newest).unzip();
     Polled { report, is_current: asked == Some((epoch, query)) }

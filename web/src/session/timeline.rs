@@ -202,7 +202,8 @@ mod tests {
 
     #[test]
     fn an_input_replaces_what_a_comparison_saw_after_the_end_of_its_branch() {
-        use frame::session::{Event::Recorded, RecordedInput as Input, SessionInput};
+        use frame::session::Event::Recorded;
+        use frame::session::{RecordedInput as Input, SessionInput};
         let mut state = Workbench::new(crate::session::params::parse(""));
         let later = Moment { time_us: 9_000, inputs: 0 };
         state.session.reduce_timeline(TimelineEvent::OtherOverview(0, later, Some(vec![1])));

@@ -5,7 +5,9 @@ use super::log_grid::{Extent, LogGridView};
 use super::player::MOVE_MS;
 use super::shapes::render_shapes;
 use super::size::use_drawing_size;
+use crate::browser::dom::matches_media;
 use crate::browser::language::current_language;
+use crate::widgets::keep;
 use draw::{Drawing, Entity, Group, Language, Places, View, format_coordinate};
 use gloo::render::request_animation_frame;
 use js_sys::Date;
@@ -18,16 +20,14 @@ const GLIDE_MS: f64 = 450.0;
 #[hook]
 pub(crate) fn use_motion(restarts: bool, duration_ms: f64) -> f64 {
     let began_ms = use_mut_ref(|| f64::MIN);
-    let query = || web_sys::window()?.match_media("(prefers-reduced-motion: reduce)").ok()?;
-    if restarts && !query().is_some_and(|it| it.matches()) {
+    if restarts && !matches_media("(prefers-reduced-motion: reduce)") {
         began_ms.replace(Date::now());
     }
     let part = ((Date::now() - *began_ms.borrow()).abs() / duration_ms).min(1.0);
 
     let update = use_force_update();
     use_effect(move || {
-        let next = (part < 1.0).then(|| request_animation_frame(move |_| update.force_update()));
-        move || drop(next)
+        keep((part < 1.0).then(|| request_animation_frame(move |_| update.force_update())))
     });
     part
 }

@@ -1,5 +1,6 @@
 //! The page's icons, as strokes on a 24 by 24 grid in the colour of their text.
 
+use crate::widgets::button::button;
 use yew::prelude::*;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,6 +35,10 @@ pub(crate) fn render_icon(icon: Icon) -> Html {
     html! { <svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path {d} /></svg> }
 }
 
+pub(crate) fn render_labelled(icon: Icon, label: AttrValue) -> Html {
+    html! { <>{ render_icon(icon) }<span>{ label }</span></> }
+}
+
 /// A button that shows only an icon.
 pub(crate) fn render_icon_button(
     shown: Icon,
@@ -41,17 +46,11 @@ pub(crate) fn render_icon_button(
     testid: &'static str,
     onclick: Callback<MouseEvent>,
 ) -> Html {
-    html! {
-        <button
-            class="borderless square"
-            title={label.clone()}
-            aria-label={label}
-            data-testid={testid}
-            {onclick}
-        >
-            { render_icon(shown) }
-        </button>
-    }
+    button(testid, render_icon(shown))
+        .class("borderless square")
+        .title(label.clone())
+        .label(label)
+        .on_click(onclick)
 }
 
 /// The logo: a leader and two followers.

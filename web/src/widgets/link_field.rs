@@ -2,6 +2,8 @@
 
 use crate::browser::files::write_clipboard;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::button::button;
+use crate::widgets::capture;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -29,10 +31,10 @@ pub(crate) struct LinkProps {
 pub(crate) fn LinkField(props: &LinkProps) -> Html {
     let field = use_node_ref();
     let is_copied = use_state(|| false);
-    let select = {
-        let field = field.clone();
-        move || field.cast::<HtmlInputElement>().iter().for_each(HtmlInputElement::select)
-    };
+    let select = capture!([field], move || field
+        .cast::<HtmlInputElement>()
+        .iter()
+        .for_each(HtmlInputElement::select));
     let copy = {
         let link = props.link.clone();
         let is_copied = is_copied.clone();
@@ -56,14 +58,10 @@ pub(crate) fn LinkField(props: &LinkProps) -> Html {
                 data-testid={props.testid}
                 onclick={move |_| select()}
             />
-            <button
-                class={classes!(props.is_primary.then_some("primary"))}
-                aria-live="polite"
-                data-testid={format!("{}-copy", props.testid)}
-                onclick={copy}
-            >
-                { if *is_copied { say("Copied") } else { props.copy_label.clone() } }
-            </button>
+            { button(format!("{}-copy", props.testid),
+                if *is_copied { say("Copied") } else { props.copy_label.clone() })
+                .class(classes!(props.is_primary.then_some("primary"))).with("aria-live", "polite")
+                .on_click(copy) }
         </div>{ for props.has_warning.then(|| render_obstacle(&props.link)) }</>
     }
 }

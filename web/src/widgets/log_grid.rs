@@ -2,9 +2,8 @@
 
 use super::shapes::render_shapes;
 use crate::browser::language::{current_language, say};
-use draw::Language;
-use draw::format_coordinate;
 use draw::log::{Area, LogGrid, Mark, Part, Target};
+use draw::{Language, format_coordinate};
 use frame::board::whiteboard::name;
 use yew::prelude::*;
 

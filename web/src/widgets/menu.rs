@@ -16,21 +16,3 @@ pub(crate) fn render_menu(
         </details>
     }
 }
-
-pub(crate) fn render_item(
-    testid: &'static str,
-    text: AttrValue,
-    onclick: Callback<MouseEvent>,
-) -> Html {
-    html! { <button data-testid={testid} {onclick}>{ text }</button> }
-}
-
-/// An item with a tick while it is on.
-pub(crate) fn render_switch(
-    testid: &'static str,
-    text: AttrValue,
-    is_on: bool,
-    onclick: Callback<MouseEvent>,
-) -> Html {
-    html! { <button aria-pressed={is_on.to_string()} data-testid={testid} {onclick}>{ text }</button> }
-}

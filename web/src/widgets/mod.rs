@@ -4,6 +4,7 @@
 //! no component renders zero nodes.
 
 pub(crate) mod auto_scroll;
+pub(crate) mod button;
 pub(crate) mod cells;
 pub(crate) mod extras;
 pub(crate) mod figure;
@@ -87,4 +88,40 @@ pub(crate) fn render_if(is_shown: bool, content: impl FnOnce() -> yew::Html) -> 
     } else {
         yew::html! { <span hidden=true /> }
     }
+}
+
+/// A `move` closure with clones of its own: `capture!([field, page = props.page], move |_| …)`.
+macro_rules! capture {
+    (@source $name:ident) => { $name };
+    (@source $name:ident $value:expr) => { $value };
+    ([$($name:ident $(= $value:expr)?),* $(,)?], $closure:expr $(,)?) => {{
+        $(let $name = $crate::widgets::capture!(@source $name $($value)?).clone();)*
+        $closure
+    }};
+}
+pub(crate) use capture;
+
+/// The same as a `Callback`.
+macro_rules! callback {
+    ($captures:tt, $closure:expr $(,)?) => {
+        yew::Callback::from($crate::widgets::capture!($captures, $closure))
+    };
+}
+pub(crate) use callback;
+
+/// An effect that runs when `watched` changes. It also gets `own`, whose changes it ignores.
+#[yew::hook]
+pub(crate) fn use_watch<W, O, F, D>(watched: W, own: O, effect: F)
+where
+    W: PartialEq + 'static,
+    O: 'static,
+    F: FnOnce(&W, O) -> D + 'static,
+    D: yew::functional::TearDown,
+{
+    yew::use_effect_with(watched, move |watched| effect(watched, own));
+}
+
+/// The clean-up of an effect, until which a listener or a timer lives.
+pub(crate) fn keep<T>(guard: T) -> impl FnOnce() {
+    move || drop(guard)
 }

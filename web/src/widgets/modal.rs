@@ -1,6 +1,8 @@
 //! A dialog over the page, with the browser's own focus trap and Escape.
 
 use crate::browser::language::say;
+use crate::widgets::button::plain_button;
+use crate::widgets::use_watch;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
@@ -18,16 +20,13 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Modal(props: &Props) -> Html {
     let dialog = use_node_ref();
-    use_effect_with(props.open, {
-        let dialog = dialog.clone();
-        move |open| {
-            if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
-                match (*open, dialog.open()) {
-                    // It fails only for a dialog that is not in the document.
-                    (true, false) => drop(dialog.show_modal()),
-                    (false, true) => dialog.close(),
-                    _ => {}
-                }
+    use_watch(props.open, dialog.clone(), move |open, dialog| {
+        if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
+            match (*open, dialog.open()) {
+                // It fails only for a dialog that is not in the document.
+                (true, false) => drop(dialog.show_modal()),
+                (false, true) => dialog.close(),
+                _ => {}
             }
         }
     });
@@ -43,9 +42,8 @@ pub(crate) fn Modal(props: &Props) -> Html {
         >
             <div class="title-row">
                 <h2>{ &props.title }</h2>
-                <button class="borderless" onclick={props.on_close.reform(drop)}>
-                    { say("Close") }
-                </button>
+                { plain_button(say("Close")).class("borderless")
+                    .on_click(props.on_close.reform(drop)) }
             </div>
             <div class="dialog-body">{ props.children.clone() }</div>
         </dialog>

@@ -5,10 +5,12 @@
 
 use super::icons::{Icon, render_icon};
 use super::text::render_code_spans;
+use crate::browser::dom::elements;
 use crate::browser::language::{fill, say};
+use crate::widgets::button::button;
+use crate::widgets::{keep, use_watch};
 use draw::Step;
 use gloo::timers::callback::Timeout;
-use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
@@ -119,14 +121,9 @@ pub(crate) fn use_player(
 ) -> Player {
     let wants_to_play = use_state_eq(|| false);
     let next = position.step.map(|at| at + 1).filter(|at| *wants_to_play && *at < autoplay.count);
-    use_effect_with(next, {
-        let show = show.clone();
-        let wants_to_play = wants_to_play.setter();
-        move |_| {
-            wants_to_play.set(next.is_some());
-            let timer = next.map(|_| Timeout::new(autoplay.step_ms, move || show.emit(next)));
-            move || drop(timer)
-        }
+    use_watch(next, (show.clone(), wants_to_play.setter()), move |_, (show, wants_to_play)| {
+        wants_to_play.set(next.is_some());
+        keep(next.map(|_| Timeout::new(autoplay.step_ms, move || show.emit(next))))
     });
 
     let is_playing = next.is_some();
@@ -156,20 +153,20 @@ impl Button {
     pub(crate) fn render(self) -> Html {
         let Button { label, icon, is_available, .. } = self;
         let title = icon.is_some().then(|| label.clone());
-        html! {
-            <button
-                class={if icon.is_some() { "borderless square" } else if self.is_primary { "primary" } else { "" }}
-                disabled={self.can_be_disabled && !is_available}
-                aria-disabled={(!is_available).to_string()}
-                aria-label={title.clone()}
-                {title}
-                data-command={self.command.filter(|_| is_available).map(Command::as_str)}
-                data-testid={self.testid}
-                onclick={is_available.then_some(self.onclick)}
-            >
-                { icon.map_or_else(|| label.into(), render_icon) }
-            </button>
-        }
+        button(self.testid, icon.map_or_else(|| label.into(), render_icon))
+            .class(if icon.is_some() {
+                "borderless square"
+            } else if self.is_primary {
+                "primary"
+            } else {
+                ""
+            })
+            .title(title.clone())
+            .label(title)
+            .disabled(self.can_be_disabled && !is_available)
+            .with("aria-disabled", (!is_available).to_string())
+            .with("data-command", self.command.filter(|_| is_available).map(Command::as_str))
+            .on_click(is_available.then_some(self.onclick))
     }
 }
 
@@ -274,10 +271,7 @@ pub(crate) fn use_step_scroller(step: Option<usize>) -> NodeRef {
 fn find_button(command: Command, is_started: bool) -> Option<HtmlElement> {
     let selector =
         format!(".player[data-started={is_started}] > [data-command={}]", command.as_str());
-    let buttons = web_sys::window()?.document()?.query_selector_all(&selector).ok()?;
-    let mut buttons =
-        (0..buttons.length()).filter_map(|at| buttons.get(at)?.dyn_into::<HtmlElement>().ok());
-    buttons.find(|button| button.offset_width() > 0)
+    elements(&selector).find(|button| button.offset_width() > 0)
 }
 
 /// Presses a button of the visible player. Returns false if none has started, or it cannot do that.

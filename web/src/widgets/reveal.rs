@@ -1,6 +1,8 @@
 //! Scrolls a lesson or a drill to the part that has just appeared, such as a hint.
 
+use crate::widgets::{keep, use_watch};
 use gloo::events::EventListener;
+use gloo::utils::window;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -9,18 +11,10 @@ use yew::prelude::*;
 #[hook]
 pub(crate) fn use_reveal(selector: Option<&'static str>, trigger: [usize; 3]) -> NodeRef {
     let scroller = use_node_ref();
-    use_effect_with((selector, trigger), {
-        let scroller = scroller.clone();
-        move |(selector, _)| {
-            let selector = *selector;
-            scroll_to(&scroller, selector);
-            let on_resize = web_sys::window().map(|window| {
-                EventListener::new(&window, "resize", move |_| {
-                    scroll_to(&scroller, selector);
-                })
-            });
-            move || drop(on_resize)
-        }
+    use_watch((selector, trigger), scroller.clone(), move |(selector, _), scroller| {
+        let selector = *selector;
+        scroll_to(&scroller, selector);
+        keep(EventListener::new(&window(), "resize", move |_| _ = scroll_to(&scroller, selector)))
     });
     scroller
 }

@@ -3,6 +3,8 @@
 use super::icons::{Icon, render_icon};
 use crate::browser::fetch::fetch;
 use crate::browser::language::{fill, say};
+use crate::widgets::button::button;
+use gloo::dialogs::alert;
 use yew::prelude::*;
 
 #[derive(Clone, Copy)]
@@ -22,9 +24,8 @@ impl Format {
 
 pub(crate) fn save_picture(format: Format) {
     fetch("savePicture", Some(format.extension()), |result| {
-        if let Some((reason, window)) = result.err().zip(web_sys::window()) {
-            let message = fill("The picture could not be saved: {0}", &[&reason]);
-            _ = window.alert_with_message(&message);
+        if let Err(reason) = result {
+            alert(&fill("The picture could not be saved: {0}", &[&reason]));
         }
     });
 }
@@ -33,11 +34,7 @@ pub(crate) fn save_picture(format: Format) {
 pub(crate) fn render_formats(place: &str) -> Html {
     let button = |format: Format, label: AttrValue| {
         let testid = format!("{place}-{}", format.extension());
-        html! {
-            <button class="picture-format" data-testid={testid} onclick={move |_| save_picture(format)}>
-                { label }
-            </button>
-        }
+        button(testid, label).class("picture-format").on_click(move |_| save_picture(format))
     };
     html! {
         <>{ button(Format::Png, say("Save as PNG")) }{ button(Format::Svg, say("Save as SVG")) }</>

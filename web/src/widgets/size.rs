@@ -1,5 +1,7 @@
 //! Observes the size of elements.
 
+use crate::widgets::keep;
+use gloo::utils::document_element;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, ResizeObserver};
@@ -38,12 +40,11 @@ pub(crate) fn observe_size<F: Fn((i32, i32)) + 'static>(
     report: F,
 ) -> impl FnOnce() + use<F> {
     let measured = node.clone();
-    let observer = SizeObserver::new(&[node], move || {
+    keep(SizeObserver::new(&[node], move || {
         if let Some(element) = measured.cast::<Element>() {
             report((element.client_width(), element.client_height()));
         }
-    });
-    move || drop(observer)
+    }))
 }
 
 /// The element's size, as [`observe_size`] reports it.
@@ -67,9 +68,8 @@ pub(crate) fn slide_scale((width, height): (i32, i32)) -> f64 {
 /// Tells the style sheets and [`use_drawing_size`].
 pub(crate) fn set_slide_scale(scale: f64) {
     SLIDE_SCALE.set(scale);
-    let root = web_sys::window().and_then(|it| it.document()?.document_element());
-    let root = root.and_then(|it| it.dyn_into::<web_sys::HtmlElement>().ok());
-    root.map(|it| it.style().set_property("--scale", &scale.to_string()));
+    let root: web_sys::HtmlElement = document_element().unchecked_into();
+    let _ = root.style().set_property("--scale", &scale.to_string());
 }
 
 /// The pixels for each unit of a drawing.
@@ -96,8 +96,7 @@ pub(crate) fn pointer_x(event: &MouseEvent, element: &Element) -> f64 {
 
 /// The width and height of the window, or of the frame that holds the page.
 pub(crate) fn window_size() -> (i32, i32) {
-    let root = web_sys::window().and_then(|it| it.document()?.document_element());
-    root.map_or((0, 0), |it| (it.client_width(), it.client_height()))
+    (document_element().client_width(), document_element().client_height())
 }
 
 /// The style sheets use the same limits.

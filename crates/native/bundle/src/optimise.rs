@@ -11,6 +11,9 @@ use crate::assets::Files;
 use crate::bindgen::Names;
 use crate::{bind_module, reorder, snip, tools};
 
+/// If it is set, the simulation's functions keep their names, for a browser's profiler.
+const NAMES_VARIABLE: &str = "ETCD_LAB_FUNCTION_NAMES";
+
 /// A module as visitors fetch it, with its glue and the modules that are split from it.
 pub(crate) fn build_module(
     workspace: &Workspace,
@@ -18,6 +21,12 @@ pub(crate) fn build_module(
     module: &Module,
 ) -> Result<Files> {
     let compiled = module.output_path(workspace, purpose);
+    if std::env::var_os(NAMES_VARIABLE).is_some()
+        && ["lab.wasm", "kube.wasm"].contains(&module.file)
+    {
+        return bind_module(workspace, module, &compiled, Names::Demangled);
+    }
+
     let mut files = Files::new();
     match module.file {
         "lab.wasm" => {

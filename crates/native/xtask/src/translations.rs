@@ -22,10 +22,11 @@ enum Arguments {
     First,
 }
 
-const TRANSLATION_FUNCTIONS: [(&str, Arguments); 4] = [
+const TRANSLATION_FUNCTIONS: [(&str, Arguments); 5] = [
     ("say", Arguments::All),
     ("fill", Arguments::First),
     ("plural", Arguments::All),
+    ("fill_plural", Arguments::All),
     ("texts", Arguments::All),
 ];
 /// The directories of the Rust sources whose texts the page translates.

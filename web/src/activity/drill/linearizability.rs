@@ -5,15 +5,16 @@ use crate::activity::learner::LearnerEvent;
 use crate::activity::learner::progress::StepOutcome;
 use crate::activity::link::LINEARIZABILITY;
 use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::browser::dom::field_value;
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::random_seed;
+use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
 use draw::linearizability_drill::{
     CLIENTS, Operation, TICKS, client_name, explain_violation, find_mistake, find_moments,
     generate, initial_moments, is_linearizable, next_seed, order,
 };
 use std::rc::Rc;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// The number of histories to decide correctly for the drill to count as done.
@@ -198,16 +199,9 @@ fn Drill(props: &Props) -> Html {
                 </p>
             </div>
             <div class="verbs">
-                <button class="primary" data-testid={testid} onclick={on_click(step)}>
-                    { text }
-                </button>
-                <button
-                    hidden={!is_open}
-                    data-testid="history-none"
-                    onclick={on_click(|| Step::ClaimNoOrder)}
-                >
-                    { say("No order fits") }
-                </button>
+                { button(testid, text).class("primary").on_click(on_click(step)) }
+                { button("history-none", say("No order fits")).hidden(!is_open)
+                    .on_click(on_click(|| Step::ClaimNoOrder)) }
                 <a href={format!("?drill={}&seed={}", crate::activity::link::LINEARIZABILITY, round.seed)}>
                     { say("Link to this history") }
                 </a>
@@ -232,8 +226,7 @@ fn render_client(round: &UseReducerHandle<Round>, client: usize) -> Html {
         tick = operation.end_tick.unwrap_or(TICKS);
         let dispatcher = round.dispatcher();
         let oninput = Callback::from(move |event: InputEvent| {
-            let field = event.target_dyn_into::<HtmlInputElement>();
-            if let Some(slot) = field.and_then(|field| field.value().parse().ok()) {
+            if let Ok(slot) = field_value(&event).parse() {
                 dispatcher.dispatch(Step::Place { operation: at, slot });
             }
         });

@@ -2,18 +2,17 @@
 
 use super::view::render_counts;
 use crate::activity::handle::{ActivityHandle, PageRequest};
-use crate::activity::learner::drill_results::Outcome;
-use crate::activity::learner::drill_results::Results;
+use crate::activity::learner::drill_results::{Outcome, Results};
 use crate::activity::learner::drill_set::DrillSet;
 use crate::activity::learner::{Learner, LearnerEvent};
 use crate::activity::workbench::library::{self, Library};
-use crate::browser::site::has_content;
-use crate::browser::storage::Stores;
-use crate::session::section::Section;
-
 use crate::browser::dom::restore_lost_focus;
 use crate::browser::language::{fill, say, translate};
+use crate::browser::site::has_content;
+use crate::browser::storage::Stores;
 use crate::browser::{random_seed, today};
+use crate::session::section::Section;
+use crate::widgets::button::button;
 use draw::library::Category;
 use draw::texts;
 use drills::{Command, Focus, Knowledge, Level, Pattern, Strength};
@@ -139,11 +138,9 @@ impl<'p> Practice<'p> {
         } else {
             "Today\u{2019}s set, {0} minutes"
         });
-        html! {
-            <button class="primary" data-testid="drill-next" onclick={self.set_callback("", |_| Focus::Today)}>
-                { label.unwrap_or_else(|| fill(text, &[&minutes])) }
-            </button>
-        }
+        button("drill-next", label.unwrap_or_else(|| fill(text, &[&minutes])))
+            .class("primary")
+            .on_click(self.set_callback("", |_| Focus::Today))
     }
 
     /// The days practised, and when more is due.
@@ -187,28 +184,15 @@ impl<'p> Practice<'p> {
                         { self.render_days() }
                     </div>
                     <div class="practice-buttons">
-                        <button
-
-                            data-testid="practice-translate"
-                            hidden={!has_translations}
-                            onclick={self.set_callback("", |_| Focus::Translation)}
-                        >
-                            { say("Translate v2 \u{2194} v3") }
-                        </button>
-                        <button
-                            data-testid="practice-cka"
-                            hidden={!self.patterns.iter().any(Pattern::has_kubernetes)}
-                            onclick={self.set_callback("", |_| Focus::Kubernetes)}
-                        >
-                            { say("CKA tasks") }
-                        </button>
-                        <button
-                            data-testid="practice-exam"
-                            hidden={!has_content(Category::Exams)}
-                            onclick={self.page.callback(LearnerEvent::BeginExam(EXAM.into()))}
-                        >
-                            { say("Timed exam") }
-                        </button>
+                        { button("practice-translate", say("Translate v2 \u{2194} v3"))
+                            .hidden(!has_translations)
+                            .on_click(self.set_callback("", |_| Focus::Translation)) }
+                        { button("practice-cka", say("CKA tasks"))
+                            .hidden(!self.patterns.iter().any(Pattern::has_kubernetes))
+                            .on_click(self.set_callback("", |_| Focus::Kubernetes)) }
+                        { button("practice-exam", say("Timed exam"))
+                            .hidden(!has_content(Category::Exams))
+                            .on_click(self.page.callback(LearnerEvent::BeginExam(EXAM.into()))) }
                         { self.render_start_button() }
                     </div>
                 </div>
@@ -233,14 +217,10 @@ impl<'p> Practice<'p> {
         let version = if is_v2 { 2 } else { 3 };
         html! {
             <th scope="col">
-                <button
-                    class="borderless"
-                    title={fill("Practise five drills of API v{0}", &[&version])}
-                    data-testid={format!("practice-v{version}")}
-                    onclick={self.set_callback("", move |_| Focus::Api { is_v2 })}
-                >
-                    { fill("API v{0}", &[&version]) }
-                </button>
+                { button(format!("practice-v{version}"), fill("API v{0}", &[&version]))
+                    .class("borderless")
+                    .title(fill("Practise five drills of API v{0}", &[&version]))
+                    .on_click(self.set_callback("", move |_| Focus::Api { is_v2 })) }
             </th>
         }
     }
@@ -267,15 +247,10 @@ impl<'p> Practice<'p> {
                     <span class="muted">
                         { fill("Level {0}", &[&(at + 1)]) }
                         <span hidden={!is_passed}>{ " \u{2713}" }</span>
-                        <button
-                            class="link-like"
-                            hidden={is_passed || level.is_rare}
-                            title={say("Pass this level with one drill for each command")}
-                            data-testid="practice-level-test"
-                            onclick={self.set_callback("", move |_| Focus::Level(at))}
-                        >
-                            { say("Take the test") }
-                        </button>
+                        { button("practice-level-test", say("Take the test")).class("link-like")
+                            .title(say("Pass this level with one drill for each command"))
+                            .hidden(is_passed || level.is_rare)
+                            .on_click(self.set_callback("", move |_| Focus::Level(at))) }
                     </span>
                     <b hidden={level.is_rare}>{ say(level.title) }</b>
                 </th>
@@ -367,12 +342,8 @@ impl<'p> Practice<'p> {
                 { self.render_days() }
                 <ol>{ for set.drills.iter().filter_map(row) }</ol>
                 <div class="practice-buttons">
-                    { self.page.render_button(
-                        say("All commands"),
-                        "",
-                        "drill-practice",
-                        PageRequest::OpenSection(Section::Commands),
-                    ) }
+                    { button("drill-practice", say("All commands"))
+                        .on_click(self.page.callback(PageRequest::OpenSection(Section::Commands))) }
                     { self.render_start_button() }
                 </div>
             </div>

@@ -6,18 +6,17 @@ use crate::activity::guide::answer::AnswerField;
 use crate::activity::guide::setup::{SetupProgress, render_progress_bar};
 use crate::activity::handle::ActivityHandle;
 use crate::activity::learner::Learner;
-use crate::activity::learner::drill_results::Outcome;
-use crate::activity::learner::drill_results::Results;
+use crate::activity::learner::drill_results::{Outcome, Results};
 use crate::activity::learner::drill_set::DrillSet;
 use crate::activity::workbench::library::Library;
 use crate::browser::dom::keep_focus;
 use crate::browser::language::{current_code, fill, say, translate};
 use crate::browser::today;
-use crate::widgets::goals;
-use crate::widgets::menu::{render_item, render_menu};
-use crate::widgets::render_if;
+use crate::widgets::button::button;
+use crate::widgets::menu::render_menu;
 use crate::widgets::reveal::use_reveal;
 use crate::widgets::text::{render_command_line, render_sentence};
+use crate::widgets::{goals, render_if};
 use draw::texts;
 use drills::{Feedback, Pattern, Values};
 use frame::{Drill, GoalView};
@@ -59,7 +58,9 @@ pub(crate) fn DrillPanel(props: &Props) -> Html {
         .as_ref()
         .zip(drill_state.pattern.as_ref())
         .filter(|_| is_running && is_shown);
-    let next = |text| page.render_button(text, "primary wide", "drill-next", DrillEvent::Next);
+    let next = |text| {
+        button("drill-next", text).class("primary wide").on_click(page.callback(DrillEvent::Next))
+    };
     let (content, actions) = match (running, &drill_state.phase) {
         _ if !is_shown => Default::default(),
         (Some((drill, pattern)), Phase::Passed) => {
@@ -118,20 +119,18 @@ fn render_header(props: &Props) -> Html {
     let items = html! {
         <>
             { render_if(set.is_none() && !props.has_stage, || {
-                render_item("drill-look", say("Show the cluster"), page.callback(DrillEvent::Look))
+                button("drill-look", say("Show the cluster"))
+                    .on_click(page.callback(DrillEvent::Look))
             }) }
-            { render_item("drill-leave", say("Leave the drill"), page.callback(DrillEvent::Leave)) }
+            { button("drill-leave", say("Leave the drill"))
+                .on_click(page.callback(DrillEvent::Leave)) }
         </>
     };
     html! {
         <div class="lesson-head">
             <div class="breadcrumb">
-                { page.render_button(
-                    say("Practice"),
-                    "borderless back",
-                    "drill-practice",
-                    DrillEvent::Finish,
-                ) }
+                { button("drill-practice", say("Practice")).class("borderless back")
+                    .on_click(page.callback(DrillEvent::Finish)) }
                 { match set {
                     Some(set) => render_set_progress(set),
                     None => render_if(drill_state.phase == Phase::Passed, || {
@@ -287,30 +286,14 @@ fn render_task_actions(props: &Props) -> Html {
     let Props { page, drill: drill_state, .. } = props;
     html! {
         <>
-            <button
-                key="hint"
-                class="hint-button"
-                data-testid="drill-hint"
-                disabled={drill_state.shows_hint}
-                onclick={page.callback(DrillEvent::Hint)}
-            >
-                { say(if drill_state.shows_nudge { "Another hint" } else { "Hint" }) }
-            </button>
-            <button
-                key="solution"
-                class="borderless"
-                data-testid="drill-solution"
-                onclick={page.callback(DrillEvent::Solution)}
-            >
-                { say("Solution") }
-            </button>
+            { button("drill-hint", say(if drill_state.shows_nudge { "Another hint" } else { "Hint" }))
+                .key("hint").class("hint-button").disabled(drill_state.shows_hint)
+                .on_click(page.callback(DrillEvent::Hint)) }
+            { button("drill-solution", say("Solution")).key("solution").class("borderless")
+                .on_click(page.callback(DrillEvent::Solution)) }
             { render_reset_button(props) }
-            { page.render_button(
-                say(if drill_state.shows_solution { "Next" } else { "Skip" }),
-                "borderless",
-                "drill-skip",
-                DrillEvent::Skip,
-            ) }
+            { button("drill-skip", say(if drill_state.shows_solution { "Next" } else { "Skip" }))
+                .class("borderless").on_click(page.callback(DrillEvent::Skip)) }
         </>
     }
 }
@@ -318,5 +301,7 @@ fn render_task_actions(props: &Props) -> Html {
 fn render_reset_button(props: &Props) -> Html {
     let is_needed = props.drill.feedback.as_ref().is_some_and(|it| it.needs_reset);
     let class = if is_needed { "primary" } else { "borderless" };
-    props.page.render_button(say("Reset"), class, "drill-reset", DrillEvent::Reset)
+    button("drill-reset", say("Reset"))
+        .class(class)
+        .on_click(props.page.callback(DrillEvent::Reset))
 }

@@ -1,8 +1,11 @@
 //! The field for an answer that a goal checks.
 
 use crate::activity::handle::ActivityHandle;
+use crate::browser::dom::field_value;
 use crate::browser::language::say;
 use crate::session::handle::Request;
+use crate::widgets::button::button;
+use crate::widgets::capture;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -22,18 +25,12 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
     let input = use_node_ref();
     let is_refused = use_state(|| false);
     let is_empty = use_state_eq(|| true);
-    let oninput = {
-        let is_empty = is_empty.setter();
-        move |event: InputEvent| {
-            is_empty.set(event.target_unchecked_into::<HtmlInputElement>().value().is_empty())
-        }
-    };
+    let oninput = capture!([is_empty = is_empty.setter()], move |event: InputEvent| {
+        is_empty.set(field_value(&event).is_empty())
+    });
     // Enter clicks the button too. A sandboxed frame would block the form's own submission.
-    let onclick = {
-        let page = props.page.clone();
-        let name = props.name.clone();
-        let input = input.clone();
-        let is_refused = is_refused.clone();
+    let onclick = capture!(
+        [page = props.page, name = props.name, input, is_refused],
         move |event: MouseEvent| {
             event.prevent_default();
             let Some(input) = input.cast::<HtmlInputElement>() else { return };
@@ -47,7 +44,7 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
                 page.send(Request::Enter(line));
             }
         }
-    };
+    );
     let label = if props.shows_name { props.name.clone() } else { say("Your answer") };
     html! {
         <form class="answer" data-name={&props.name}>
@@ -64,15 +61,8 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
                 data-testid="lesson-answer"
                 {oninput}
             />
-            <button
-                type="submit"
-                hidden={*is_empty}
-                disabled={props.disabled}
-                data-testid="lesson-answer-submit"
-                {onclick}
-            >
-                { say("Check") }
-            </button>
+            { button("lesson-answer-submit", say("Check")).hidden(*is_empty)
+                .disabled(props.disabled).with("type", "submit").on_click(onclick) }
             <span class="reason" role="status" hidden={!*is_refused}>
                 {
                     say("A command is still running in the terminal. Wait for it or press Ctrl-C \

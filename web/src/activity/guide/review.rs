@@ -2,11 +2,11 @@
 
 use crate::activity::handle::ActivityHandle;
 use crate::activity::learner::LearnerEvent;
-use crate::activity::learner::drill_set::DrillSet;
-use crate::activity::learner::drill_set::REVIEW;
+use crate::activity::learner::drill_set::{DrillSet, REVIEW};
 use crate::activity::learner::review::Review;
 use crate::browser::language::fill;
 use crate::browser::random_seed;
+use crate::widgets::button::button;
 use yew::prelude::*;
 
 pub(crate) fn render_review_button(
@@ -18,5 +18,5 @@ pub(crate) fn render_review_button(
     let onclick = page.on_click(move |page| {
         page.send(LearnerEvent::BeginSet(DrillSet::new(REVIEW, ids.clone(), random_seed())));
     });
-    html! { <button data-testid={testid} {onclick}>{ fill("Review, {0} min", &[&minutes]) }</button> }
+    button(testid, fill("Review, {0} min", &[&minutes])).on_click(onclick)
 }

@@ -3,10 +3,9 @@
 //! The assignment stays active across pages and tabs until the learner leaves it, so its code is
 //! kept in the browser's storage and not in the URL.
 
-use super::Learner;
 use super::exam_store::{AssignedPlace, AttemptPlace};
 use super::progress::StepOutcome;
-use super::{Coursework, exam_store};
+use super::{Coursework, Learner, exam_store};
 use crate::activity::link::Link;
 use crate::activity::update::Update;
 use crate::browser::storage::Stores;

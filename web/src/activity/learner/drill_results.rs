@@ -1,10 +1,8 @@
 //! The learner's results of drills, as they are stored. Pure.
 
 use crate::browser::storage::Stores;
-use drills::Attempt;
-use drills::{Knowledge, Pattern};
-use frame::{DrillOutcome, DrillResult};
-use frame::{DrillPreferences, DrillQuery};
+use drills::{Attempt, Knowledge, Pattern};
+use frame::{DrillOutcome, DrillPreferences, DrillQuery, DrillResult};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) const RESULTS_KEY: &str = "etcd-lab.drills";

@@ -3,8 +3,7 @@
 use crate::activity::learner::assignment::{
     ACTIVE_KEY, ActiveAssignment, AssignmentEvent, change_work, learner_key, set_active,
 };
-use crate::activity::update::Effect;
-use crate::activity::update::Update;
+use crate::activity::update::{Effect, Update};
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use classroom::{Assignment, NAME_CHARS_MAX};
 

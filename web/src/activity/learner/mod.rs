@@ -16,8 +16,7 @@ pub(crate) mod work;
 
 use super::handle::PageRequest;
 use super::link::{DrillLink, Link};
-use super::update::Update;
-use super::update::{Effect, Environment};
+use super::update::{Effect, Environment, Update};
 use super::workbench::library;
 use super::workbench::page::{Dialog, PageEvent};
 use crate::browser::storage::Stores;
@@ -30,8 +29,7 @@ use drill_results::{Outcome, RESULTS_KEY, Results};
 use drill_set::{DrillSet, SET_KEY};
 use next::Course;
 use practice::{Attempt, TaskAttempt};
-use progress::{PROGRESS_KEY, Progress};
-use progress::{PUZZLE_STEP, StepOutcome, puzzle_name};
+use progress::{PROGRESS_KEY, PUZZLE_STEP, Progress, StepOutcome, puzzle_name};
 use std::rc::Rc;
 
 #[derive(Clone, Debug, Default, PartialEq)]

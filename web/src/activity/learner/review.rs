@@ -4,8 +4,7 @@
 use super::drill_results::Results;
 use super::next::Course;
 use draw::library::DrillCard;
-use drills::Pattern;
-use drills::{Focus, INTERVALS_DAYS};
+use drills::{Focus, INTERVALS_DAYS, Pattern};
 use frame::LessonCard;
 
 const LESSON_DRILLS_MAX: usize = 3;

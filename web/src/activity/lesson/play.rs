@@ -5,17 +5,15 @@
 //! therefore do not carry over. The same happens if a skipped step's solution fails because of
 //! earlier changes.
 
-use super::exam;
 use super::hold::solution_lines;
 use super::rewind::{
     END_STEP_ID, restart_at, restart_step, step_index, sync_after_seek, sync_step_with_log,
 };
 use super::sequence::Watching;
-use super::update::save_progress;
 use super::update::{
-    LessonEvent, LessonUpdate, count_tip, record_outcome, save_answers, save_attempt,
+    LessonEvent, LessonUpdate, count_tip, record_outcome, save_answers, save_attempt, save_progress,
 };
-use super::{ConsoleStatus, Phase, Player, hold, missing_step_notice, sequence, timed};
+use super::{ConsoleStatus, Phase, Player, exam, hold, missing_step_notice, sequence, timed};
 use crate::activity::event::SessionEvent;
 use crate::activity::guide::step::Checks;
 use crate::activity::learner::assignment::start_assignment_clock;

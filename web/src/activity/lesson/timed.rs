@@ -4,8 +4,7 @@
 //! same however long the presenter talks. Typing or clicking the script's next command plays it. Any
 //! other input *leaves the script* and lets time run. Reset step returns to it, on a branch.
 
-use super::update::LessonEvent;
-use super::update::LessonUpdate;
+use super::update::{LessonEvent, LessonUpdate};
 use super::{LessonState, Phase, Player};
 use crate::activity::update::Effect;
 use crate::activity::workbench::Workbench;

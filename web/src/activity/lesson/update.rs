@@ -1,25 +1,23 @@
 //! What the learner can do in a lesson, and the progress that it leaves. Pure.
 
-use super::assigned::Terms;
-use super::assigned::{record_assigned_answers, record_assigned_prediction};
+use super::assigned::{Terms, record_assigned_answers, record_assigned_prediction};
 use super::exam::update::ExamEvent;
 use super::play::begin_step;
 use super::rewind::{adopt_solution_demo, restart_at};
 use super::screen::Lead;
 use super::sequence::{Onward, Watching};
 use super::slides::Slide;
-use super::{LessonState, Phase, Run, hold, play, progress_id, rewind, sequence, slides, timed};
-use super::{exam, open};
+use super::{
+    LessonState, Phase, Run, exam, hold, open, play, progress_id, rewind, sequence, slides, timed,
+};
 use crate::activity::event::{ActivityEvent, Signal};
 use crate::activity::guide::attempt::was_offered;
 use crate::activity::learner::assignment::{record_assigned_step, request_help};
-use crate::activity::learner::progress::Progress;
-use crate::activity::learner::progress::{Attempt, StepOutcome};
+use crate::activity::learner::progress::{Attempt, Progress, StepOutcome};
 use crate::activity::link::Link;
 use crate::activity::update::{Effect, Update};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
-
 use frame::{Action, Speed};
 use std::rc::Rc;
 

@@ -1,18 +1,17 @@
 //! Manual mode's page: queries the position, and shows it as a puzzle, a question or the playground.
 
 use super::settings;
-use crate::activity::handle::ActivityHandle;
-use crate::activity::handle::PageRequest;
+use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::puzzle::view::PuzzlePage;
 use crate::activity::puzzle::whiteboard;
 use crate::activity::screen::Page;
 use crate::activity::state::State;
 use crate::browser::language::{fill, say};
 use crate::session::state::Position;
-use crate::views::board::BoardEvent;
-use crate::views::board::BoardPanes;
-use crate::widgets::ByIdentity;
+use crate::views::board::{BoardEvent, BoardPanes};
+use crate::widgets::button::button;
 use crate::widgets::extras::use_extras;
+use crate::widgets::{ByIdentity, use_watch};
 use frame::ToLab;
 use frame::board::whiteboard::{Kind, Question};
 use frame::board::{Board, Puzzle, Rule};
@@ -73,25 +72,19 @@ fn ManualMode(props: &ManualProps) -> Html {
     let handle = &props.page;
     let puzzle = props.puzzle.clone();
     let slide = use_extras().slide_class();
-    use_effect_with((props.version, puzzle.clone()), {
-        let page = handle.clone();
-        move |(version, puzzle)| {
-            if version.is_some() {
-                let puzzle = puzzle
-                    .as_ref()
-                    .filter(|it| !it.goal.is_empty())
-                    .map(|it| Box::new(it.0.as_ref().clone()));
-                page.connection()
-                    .send(&ToLab::Board { call: page.connection().next_call_id(), puzzle });
-            }
+    use_watch((props.version, puzzle.clone()), handle.clone(), move |(version, puzzle), page| {
+        if version.is_some() {
+            let puzzle = puzzle
+                .as_ref()
+                .filter(|it| !it.goal.is_empty())
+                .map(|it| Box::new(it.0.as_ref().clone()));
+            page.connection()
+                .send(&ToLab::Board { call: page.connection().next_call_id(), puzzle });
         }
     });
     // The puzzle for which the user has chosen the whole board over the whiteboard's grid.
     let on_board = use_state_eq(|| None::<String>);
-    use_effect_with(props.puzzle_id.clone(), {
-        let on_board = on_board.setter();
-        move |_| on_board.set(None)
-    });
+    use_watch(props.puzzle_id.clone(), on_board.setter(), move |_, on_board| on_board.set(None));
     // A restarted puzzle keeps its page until the new session has a position.
     let previous = use_mut_ref(|| None::<(String, ByIdentity<Position>)>);
     if let Some(current) = props.puzzle_id.clone().zip(props.position.clone()) {
@@ -173,13 +166,11 @@ fn ManualMode(props: &ManualProps) -> Html {
                 { settings::render_settings(handle, &position.board, None) }
             </BoardPanes>
         },
-        _ => {
-            html! {
-                <p key="loading" class="board-loading" hidden={is_hidden}>
-                    { say("Setting up the cluster\u{2026}") }
-                </p>
-            }
-        }
+        _ => html! {
+            <p key="loading" class="board-loading" hidden={is_hidden}>
+                { say("Setting up the cluster\u{2026}") }
+            </p>
+        },
     };
     let bar = position.filter(|_| is_hidden).and_then(|it| render_bar(handle, &it.board));
     html! { <div class="manual"><div>{ bar }</div>{ for [page] }</div> }
@@ -200,15 +191,12 @@ fn render_bar(page: &ActivityHandle, board: &Board) -> Option<Html> {
     ];
     let text = texts.into_iter().flatten().collect::<Vec<_>>().join(" ");
     let show = if board.is_manual {
-        page.render_button(
-            say("Show the board"),
-            "",
-            "board-show",
-            PageRequest::Board(BoardEvent::Show),
-        )
+        button("board-show", say("Show the board"))
+            .on_click(page.callback(PageRequest::Board(BoardEvent::Show)))
     } else {
         let restore = BoardEvent::RestoreRules(board.rules_off.clone());
-        page.render_button(say("Switch them on"), "", "rules-restore", PageRequest::Board(restore))
+        button("rules-restore", say("Switch them on"))
+            .on_click(page.callback(PageRequest::Board(restore)))
     };
     (!text.is_empty()).then(|| {
         html! {

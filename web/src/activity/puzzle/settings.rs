@@ -1,13 +1,11 @@
 //! The playground's pane beside the board: the rules, the slow disks and the way out.
 
-use crate::activity::handle::ActivityHandle;
-use crate::activity::handle::PageRequest;
-use crate::activity::handle::render_button;
+use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::puzzle::whiteboard::play::{render_back_button, render_plan};
 use crate::browser::language::say;
 use crate::session::section::Section;
-use crate::views::board::BoardEvent;
-use crate::views::board::render_properties;
+use crate::views::board::{BoardEvent, render_properties};
+use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, render_extra};
 use frame::board::whiteboard::Logs;
 use frame::board::{Board, BoardMember, Command, Puzzle, Rule};
@@ -44,9 +42,8 @@ pub(super) fn render_settings(
         Some((puzzle, logs)) => (render_plan(page, puzzle, board), render_back_button(page, logs)),
         None => (
             render_extra(Extra::SmallPrint, html! { <h2>{ say("Manual mode") }</h2> }),
-            render_button(page, say("Leave manual mode"), "", "manual-off", |it| {
-                it.send(PageRequest::Board(BoardEvent::LeaveManualMode))
-            }),
+            button("manual-off", say("Leave manual mode"))
+                .on_click(page.callback(PageRequest::Board(BoardEvent::LeaveManualMode))),
         ),
     };
     html! {
@@ -77,9 +74,8 @@ pub(super) fn render_settings(
             <div class="board-text-foot verbs">
                 { leave }
                 {
-                    render_button(page, say("Puzzles"), "", "puzzle-list", |it| {
-                        it.send(PageRequest::OpenSection(Section::Puzzles))
-                    })
+                    button("puzzle-list", say("Puzzles"))
+                        .on_click(page.on_click(|it| { it.send(PageRequest::OpenSection(Section::Puzzles)) }))
                 }
             </div>
         </>

@@ -7,16 +7,14 @@ use crate::activity::learner::assignment::{
     record_assigned_choice, record_assigned_outcome, record_assigned_step, request_help,
     start_assignment_clock,
 };
-use crate::activity::learner::progress::StepOutcome;
-use crate::activity::learner::progress::{PUZZLE_STEP as STEP, puzzle_name};
+use crate::activity::learner::progress::{PUZZLE_STEP as STEP, StepOutcome, puzzle_name};
 use crate::activity::learner::{Coursework, Learner, save_progress};
 use crate::activity::link::Link;
 use crate::activity::update::{Effect, Update};
 use crate::activity::workbench::library::{self, downloaded};
 use crate::browser::language::fill;
 use crate::session::branches::Recording;
-use crate::session::params::Params;
-use crate::session::params::WHITEBOARD;
+use crate::session::params::{Params, WHITEBOARD};
 use crate::session::section::Section;
 use crate::widgets::ByIdentity;
 use classroom::{Answer, Item, Outcome, QuestionRef, is_question_id};

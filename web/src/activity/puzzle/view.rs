@@ -10,10 +10,10 @@ use crate::browser::site::Embed;
 use crate::session::section::Section;
 use crate::session::state::Position;
 use crate::views::board::{BoardEvent, BoardPanes, render_properties};
+use crate::widgets::button::button;
 use crate::widgets::extras::use_extras;
 use crate::widgets::player::{Autoplay, Button, Command, Player, use_player};
-use crate::widgets::render_if;
-use crate::widgets::{ByIdentity, player};
+use crate::widgets::{ByIdentity, keep, player, render_if, use_watch};
 use draw::board::{lost_entry, move_count};
 use frame::board::whiteboard::{Kind, Question};
 use frame::board::{Board, BoardMember, Move, Payoff, Puzzle, Verdict};
@@ -55,10 +55,7 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
         _ => None,
     };
     let is_won = matches!(verdict, Some(Verdict::Won(_)));
-    use_effect_with(position.clone(), {
-        let page = page.clone();
-        move |_| page.send(PuzzleEvent::Moved)
-    });
+    use_watch(position.clone(), page.clone(), move |_, page| page.send(PuzzleEvent::Moved));
     use_effect_with((is_won, step.setter()), |(_, step)| step.set(None));
     // The replay waits where the rule intervenes.
     let autoplay =
@@ -77,14 +74,11 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
     let aftermath =
         payoff.map(|it| &it.aftermath).filter(|it| !it.is_empty() && replayed.is_none());
     let is_overwritten = use_state_eq(|| false);
-    use_effect_with(aftermath.is_some(), {
-        let is_overwritten = is_overwritten.setter();
-        move |&has_aftermath| {
-            is_overwritten.set(false);
-            let timer = has_aftermath
-                .then(|| Timeout::new(AFTERMATH_DELAY_MS, move || is_overwritten.set(true)));
-            move || drop(timer)
-        }
+    let watched = aftermath.is_some();
+    use_watch(watched, is_overwritten.setter(), move |&has_aftermath, is_overwritten| {
+        is_overwritten.set(false);
+        let overwrite = move || is_overwritten.set(true);
+        keep(has_aftermath.then(|| Timeout::new(AFTERMATH_DELAY_MS, overwrite)))
     });
     let loss = aftermath
         .filter(|_| *is_overwritten)
@@ -111,7 +105,8 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
                     { " " }
                     { if board.offers.is_empty() { fill("No move is left.", &[]) } else { puzzle.text.lost.clone() } }
                 </p>
-                { page.render_button(say("Undo"), "", "puzzle-undo", PageRequest::Board(BoardEvent::Undo)) }
+                { button("puzzle-undo", say("Undo"))
+                    .on_click(page.callback(PageRequest::Board(BoardEvent::Undo))) }
             </div>
         },
         _ => match &*question {
@@ -181,18 +176,13 @@ pub(crate) fn PuzzlePage(props: &Props) -> Html {
                 { render_properties(&board, &puzzle.targets) }
             </div>
             <div class="board-text-foot verbs">
-                <button
-                    hidden={!props.allows_help || is_won}
-                    disabled={hints_left == 0}
-                    data-testid="puzzle-hint"
-                    onclick={show_hint}
-                >
-                    { fill("Hint ({0})", &[&hints_left]) }
-                </button>
-                <button data-testid="puzzle-restart" onclick={restart}>{ say("Restart") }</button>
+                { button("puzzle-hint", fill("Hint ({0})", &[&hints_left]))
+                    .hidden(!props.allows_help || is_won).disabled(hints_left == 0)
+                    .on_click(show_hint) }
+                { button("puzzle-restart", say("Restart")).on_click(restart) }
                 { render_if(!Embed::is_activity(), || {
                     let list = PageRequest::OpenSection(Section::Puzzles);
-                    page.render_button(say("All puzzles"), "", "puzzle-list", list)
+                    button("puzzle-list", say("All puzzles")).on_click(page.callback(list))
                 }) }
             </div>
         </BoardPanes>
@@ -341,7 +331,9 @@ fn render_explanation(props: &Props) -> Html {
     });
     let back = props.is_assigned.then(|| {
         let open = PageEvent::Open(Dialog::Assignment);
-        page.render_button(say("Back to the assignment"), "primary", "puzzle-next", open)
+        button("puzzle-next", say("Back to the assignment"))
+            .class("primary")
+            .on_click(page.callback(open))
     });
     let next = back.or(next).unwrap_or_else(|| {
         html! {

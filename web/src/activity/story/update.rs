@@ -9,10 +9,8 @@ use crate::activity::workbench::library;
 use crate::browser::language::fill;
 use crate::session::branches::{Recording, SeekTarget};
 use crate::session::query::Encoded;
-use draw::story::{KUBERNETES_SCENE, Place, STORIES};
-use draw::story::{Subject, key_query, with_console};
-use frame::LessonIndex;
-use frame::{Action, KeyReply, PairView, Speed};
+use draw::story::{KUBERNETES_SCENE, Place, STORIES, Subject, key_query, with_console};
+use frame::{Action, KeyReply, LessonIndex, PairView, Speed};
 use session_format::Session;
 use std::rc::Rc;
 

@@ -5,11 +5,11 @@ use super::update::{StoryEvent, scene_count};
 use super::{Phase, Story};
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::link::Link;
-use crate::activity::workbench::Workbench;
-use crate::activity::workbench::library;
+use crate::activity::workbench::{Workbench, library};
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::site::Embed;
+use crate::widgets::button::button;
 use crate::widgets::figure::{render_figure, use_drawing};
 use crate::widgets::icons::render_logo;
 use crate::widgets::player::{Button, Command, Player, Position};
@@ -142,7 +142,8 @@ fn StoryPage(props: &Props) -> Html {
                     { render_picture_menu("scene") }
                     { props.language_select.clone() }
                     { render_if(!Embed::is_activity(), || {
-                        page.render_button(say("Skip to the playground"), "", "story-skip", Link::Playground)
+                        button("story-skip", say("Skip to the playground"))
+                            .on_click(page.callback(Link::Playground))
                     }) }
                 </div>
             </div>
@@ -206,12 +207,9 @@ fn render_player(Props { page, story, scene_count, .. }: &Props, is_set_up: bool
     }
     let buttons = [
         Button { can_be_disabled: true, ..player.button(Command::Back) }.render(),
-        page.render_button(
-            say("Take over from here"),
-            "link-like",
-            "story-take-over",
-            StoryEvent::TakeOver,
-        ),
+        button("story-take-over", say("Take over from here"))
+            .class("link-like")
+            .on_click(page.callback(StoryEvent::TakeOver)),
         next.render(),
     ];
     player.render("story-foot", &buttons)
@@ -408,11 +406,7 @@ fn Diagram(props: &DiagramProps) -> Html {
     let label = moment
         .map_or_else(|| fill("Starting\u{2026}", &[]), |it| draw::story::describe(it, &language));
     html! {
-        <div
-            class="figure story-picture"
-            ref={node}
-            aria-busy={(!props.is_set_up).to_string()}
-        >
+        <div class="figure story-picture" ref={node} aria-busy={(!props.is_set_up).to_string()}>
             { render_figure(&drawing, label, Some("story-picture")) }
             <p hidden={props.is_set_up}>{ say("Setting up the cluster\u{2026}") }</p>
         </div>

@@ -1,10 +1,8 @@
 //! The page's panes, and the view that the stage shows.
 
-use super::Event;
-use super::Workbench;
+use super::{Event, Workbench};
 use crate::browser::language::say;
-use crate::views::key_picture_of;
-use crate::views::{Tab, View};
+use crate::views::{Tab, View, key_picture_of};
 use crate::widgets::size::Viewport;
 use frame::HighlightTarget;
 use yew::AttrValue;

@@ -115,7 +115,6 @@ impl PageState {
     pub(crate) fn new(params: &crate::session::params::Params) -> PageState {
         PageState {
             notices: Rc::new(params.warnings.clone()),
-
             is_presenting: params.is_presented,
             library: Rc::new(Library { section: params.section, ..Library::default() }),
             window: (1366, 768),

@@ -4,11 +4,11 @@
 //! If storage is missing, full or blocked, they apply to this visit only.
 
 use crate::activity::learner::StorageRetention;
+use crate::browser::dom::get_property;
 use crate::browser::storage::Stores;
-
 use crate::terminal::view::TEXT_SIZES;
 use frame::PROFILES;
-use js_sys::Reflect;
+use gloo::utils::window;
 
 const SETTINGS_KEY: &str = "etcd-lab.settings";
 
@@ -31,7 +31,6 @@ impl Default for Settings {
             completion: true,
             shows_tips: true,
             profile: None,
-
             panes: PaneSizes::default(),
             text_size: 0,
         }
@@ -136,8 +135,7 @@ impl Settings {
 
 /// Safari deletes script-written storage after seven days of use without a visit.
 fn is_safari() -> bool {
-    let vendor = web_sys::window()
-        .and_then(|window| Reflect::get(&window.navigator(), &"vendor".into()).ok()?.as_string());
+    let vendor = get_property(&window().navigator(), "vendor").as_string();
     vendor.is_some_and(|vendor| vendor.starts_with("Apple"))
 }
 

@@ -10,7 +10,7 @@ use crate::activity::workbench::Event;
 use crate::session::branches::{Branches, branch_label};
 use crate::session::handle::SessionOwner;
 use crate::session::timeline::{Comparison, TimelineEvent};
-use crate::widgets::ByIdentity;
+use crate::widgets::{ByIdentity, use_watch};
 use draw::timeline::{ForkPoint, last_common_moment, title};
 use follower::{FollowTarget, Follower};
 use frame::{Frame, Micros};
@@ -64,10 +64,8 @@ fn SideBySide(props: &Props) -> Html {
         time_us: props.time_us,
         is_playing: !frame.held && props.time_us == frame.time_us,
     };
-    use_effect_with(goal, {
-        let controller = controller.clone();
-        let follower = follower.clone();
-        move |goal| match &*follower {
+    use_watch(goal, (controller.clone(), follower.clone()), move |goal, (controller, follower)| {
+        match &*follower {
             Ok(follower) => follower.borrow_mut().follow(goal.clone()),
             Err(text) => {
                 controller.dispatch(Event::Timeline(TimelineEvent::OtherFailed(text.clone())))

@@ -1,7 +1,7 @@
 //! One side of a comparison: a branch's title, its headline, and one view of it.
 
 use super::keys;
-use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::timeline::switch_branch;
 use crate::browser::language::{current_language, fill, say};
 use crate::session::branches::branch_label;
@@ -9,6 +9,7 @@ use crate::session::query::Query;
 use crate::views::diagram::headline::Headline;
 use crate::views::raft_log::RaftLogTab;
 use crate::views::sequence::view::SequenceView;
+use crate::widgets::button::{button, plain_button};
 use crate::widgets::figure::{render_figure, use_drawing};
 use crate::widgets::size::use_size;
 use draw::View;
@@ -113,16 +114,7 @@ pub(super) fn Side(props: &Props) -> Html {
         let (title, testid) = it.title_and_testid();
         let it = *it;
         let onclick = props.on_tab.reform(move |_: MouseEvent| it);
-        html! {
-            <button
-                key={testid}
-                aria-pressed={(it == *tab).to_string()}
-                data-testid={testid}
-                {onclick}
-            >
-                { title }
-            </button>
-        }
+        button(testid, title).key(testid).pressed(it == *tab).on_click(onclick)
     };
     let name = branch_label(*branch);
     let branch = *branch;
@@ -131,13 +123,11 @@ pub(super) fn Side(props: &Props) -> Html {
             let text = fill("Branch {0} could not be replayed: {1}", &[&name, text]);
             html! { <p key="failure" class="side-note bad" role="alert">{ text }</p> }
         }
-        (None, None) => {
-            html! {
-                <p key="waiting" class="side-note">
-                    { fill("Replaying branch {0}\u{2026}", &[&name]) }
-                </p>
-            }
-        }
+        (None, None) => html! {
+            <p key="waiting" class="side-note">
+                { fill("Replaying branch {0}\u{2026}", &[&name]) }
+            </p>
+        },
         (Some(frame), None) => html! {
             <div key="view" class="side-content">
                 <div class="side-headline">
@@ -162,15 +152,10 @@ pub(super) fn Side(props: &Props) -> Html {
             data-time-ms={frame.as_ref().map(|frame| (frame.time_us / 1000).to_string())}
         >
             <div class="tab-bar">
-                <button
-                    class="borderless side-title"
-                    translate="no"
-                    title={say("Use the terminal in this branch")}
-                    aria-current={props.is_current.then_some("true")}
-                    onclick={click_callback(controller, move |controller| switch_branch(controller, branch))}
-                >
-                    { &props.title }
-                </button>
+                { plain_button(&props.title).class("borderless side-title")
+                    .title(say("Use the terminal in this branch")).with("translate", "no")
+                    .with("aria-current", props.is_current.then_some("true"))
+                    .on_click(controller.on_click(move |controller| switch_branch(controller, branch))) }
                 <div class="tab-list" role="group" aria-label={say("Views")}>
                     { for SideTab::ALL.iter().map(tab_button) }
                 </div>
@@ -192,11 +177,9 @@ fn render_tab_content(props: &Props, frame: &Rc<Frame>) -> Html {
             };
             html! { <SequenceView sequence={Rc::new(sequence)} /> }
         }
-        SideTab::Log => {
-            html! {
-                <RaftLogTab session={controller.session()} {frame} />
-            }
-        }
+        SideTab::Log => html! {
+            <RaftLogTab session={controller.session()} {frame} />
+        },
         SideTab::Keys => {
             keys::render_table(props.reply.as_deref(), props.opposite_reply.as_deref())
         }

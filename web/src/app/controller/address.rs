@@ -6,25 +6,22 @@ use super::second_module::with_second_module;
 use super::switch::{is_shown, leave, open};
 use crate::activity::learner::next::LastActivity;
 use crate::activity::link::Link;
-use crate::activity::workbench::page::Dialog;
-use crate::activity::workbench::page::PageEvent;
-use crate::app::share::linked_fragment;
-use crate::app::share::save::load_resumable;
-use crate::app::share::save::offer_last_session;
-use crate::app::share::{Source, open_session};
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::app::share::save::{load_resumable, offer_last_session};
+use crate::app::share::{Source, linked_fragment, open_session};
 use crate::browser::site::page_address;
 use crate::browser::storage::Stores;
 use crate::session::links::with_lessons;
 use crate::session::params::{self, Params};
 use crate::session::section::Section;
 use crate::session::stored::{LAST_KEY, SESSION_PREFIX};
+use gloo::utils::{history, window};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
 
 /// The parameters in the address bar.
 fn shown_params() -> Params {
-    let search = web_sys::window().and_then(|window| window.location().search().ok());
-    params::parse(&search.unwrap_or_default())
+    params::parse(&window().location().search().unwrap_or_default())
 }
 
 /// The URL of the shown section, or else the one that starts the same cluster, scene or lesson step.
@@ -44,12 +41,11 @@ pub(crate) fn update_url(controller: &Rc<Controller>) {
 }
 
 fn write_url(controller: &Controller, is_new_entry: bool) {
-    let Some(history) = web_sys::window().and_then(|window| window.history().ok()) else { return };
     let url = page_url(controller);
     let _ = if is_new_entry {
-        history.push_state_with_url(&JsValue::NULL, "", Some(&url))
+        history().push_state_with_url(&JsValue::NULL, "", Some(&url))
     } else {
-        history.replace_state_with_url(&JsValue::NULL, "", Some(&url))
+        history().replace_state_with_url(&JsValue::NULL, "", Some(&url))
     };
 }
 
@@ -71,15 +67,15 @@ pub(crate) fn follow_section(controller: &Rc<Controller>) {
 /// Pushes a history entry, so that the current URL survives the next [`update_url`]. A section's does
 /// anyway.
 pub(crate) fn push_history_entry() {
-    let history = web_sys::window().and_then(|window| window.history().ok());
-    let history = history.filter(|_| shown_params().section.is_none());
-    let _ = history.map(|history| history.push_state(&JsValue::NULL, ""));
+    if shown_params().section.is_none() {
+        let _ = history().push_state(&JsValue::NULL, "");
+    }
 }
 
 /// Shows what the address names, after Back or Forward.
 pub(crate) fn follow_address(controller: &Rc<Controller>) {
     // The `hashchange` event follows and opens that session, unless the URL is rewritten first.
-    if web_sys::window().and_then(|window| linked_fragment(&window)).is_some() {
+    if linked_fragment().is_some() {
         return;
     }
     let params = shown_params();

@@ -15,9 +15,10 @@ use crate::activity::handle::{ActivityHandle, ActivityOwner, Message, PageReques
 use crate::activity::rules::update;
 use crate::activity::state::State;
 use crate::activity::update::{Effect, Environment, Input, Start};
+use crate::activity::workbench::Event;
+use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::library::Resource;
 use crate::activity::workbench::terminal::TerminalEvent;
-use crate::activity::workbench::{Event, layout::Pane};
 use crate::app::share::save;
 use crate::browser::dom::{element_by_selector, focus_title, restore_lost_focus};
 use crate::browser::fetch::fetch_file;
@@ -27,6 +28,7 @@ use crate::place::presenting::set_presenting;
 use crate::session::HOST;
 use crate::session::handle::SessionOwner;
 use frame::Action;
+use gloo::dialogs::confirm;
 use gloo::timers::callback::Timeout;
 use std::cell::{Cell, Ref, RefCell};
 use std::collections::VecDeque;
@@ -154,8 +156,7 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
         }
         Effect::Fetch(file, then) => fetch_file(&file, move |bytes| answer(then(bytes))),
         Effect::Confirm(question, event) => {
-            if web_sys::window().is_none_or(|it| it.confirm_with_message(&question).unwrap_or(true))
-            {
+            if confirm(&question) {
                 answer(event);
             }
         }

@@ -1,4 +1,4 @@
-//! The controller as a prop, and the callbacks and buttons that use it.
+//! The controller as a prop, and the callbacks that use it.
 
 use super::Controller;
 use crate::activity::workbench::Event;
@@ -24,34 +24,15 @@ impl ControllerHandle {
         self.session().callback(Request::Act(action))
     }
 
+    pub(crate) fn on_click(
+        &self,
+        action: impl Fn(&Rc<Controller>) + 'static,
+    ) -> Callback<MouseEvent> {
+        let controller = Rc::clone(self);
+        Callback::from(move |_| action(&controller))
+    }
+
     pub(crate) fn close_dialog_callback(&self) -> Callback<()> {
         self.event_callback(PageEvent::Open(Dialog::None))
     }
-}
-
-pub(crate) fn render_button(
-    controller: &ControllerHandle,
-    text: AttrValue,
-    class: &'static str,
-    testid: &'static str,
-    action: fn(&Rc<Controller>),
-) -> Html {
-    html! {
-        <button
-            key={testid}
-            {class}
-            data-testid={testid}
-            onclick={click_callback(controller, action)}
-        >
-            { text }
-        </button>
-    }
-}
-
-pub(crate) fn click_callback(
-    controller: &ControllerHandle,
-    action: impl Fn(&Rc<Controller>) + 'static,
-) -> Callback<MouseEvent> {
-    let controller = Rc::clone(controller);
-    Callback::from(move |_| action(&controller))
 }

@@ -3,9 +3,11 @@
 use super::Controller;
 use super::seek::{can_seek, seek_now, visit_moments};
 use crate::activity::state::State;
+use crate::app::share::{LogChange, handle_log_change};
 use crate::browser::storage::Stores;
 use frame::session::{Moment, SessionInput};
 use frame::{FromLab, session};
+use gloo::utils::window;
 use session_format::stand_ins::{PlainSight, Replacements, Salt, stand_ins};
 use std::rc::Rc;
 
@@ -14,8 +16,7 @@ const SALT_KEY: &str = "etcd-lab.salt";
 /// This browser's salt, which is made on first use. There are no stand-ins for the real clients of an
 /// attached cluster, or for the passwords that the runner of a document's blocks takes from it.
 fn salt(controller: &Controller) -> Option<Salt> {
-    let window = web_sys::window()?;
-    let is_for_blocks = window.location().search().is_ok_and(|it| it.contains("embed=blocks"));
+    let is_for_blocks = window().location().search().is_ok_and(|it| it.contains("embed=blocks"));
     if is_for_blocks || controller.state().session.params.is_attached {
         return None;
     }
@@ -23,7 +24,7 @@ fn salt(controller: &Controller) -> Option<Salt> {
     let stored = stores.read(SALT_KEY).and_then(|text| text.parse().ok());
     stored.map(Salt).or_else(|| {
         let mut bytes = [0; 16];
-        window.crypto().ok()?.get_random_values_with_u8_array(&mut bytes).ok()?;
+        window().crypto().ok()?.get_random_values_with_u8_array(&mut bytes).ok()?;
         let salt = u128::from_le_bytes(bytes);
         stores.write(SALT_KEY, &salt.to_string());
         Some(Salt(salt))
@@ -126,9 +127,6 @@ fn replace_lines(controller: &Rc<Controller>, replacements: &Replacements) {
             Rc::make_mut(&mut state.session.branches).replace_lines(replacements);
             state.session.sync_timeline_branches();
         });
-        crate::app::share::handle_log_change(
-            controller,
-            crate::app::share::LogChange::Input { is_work: false },
-        );
+        handle_log_change(controller, LogChange::Input { is_work: false });
     }
 }

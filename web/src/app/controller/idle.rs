@@ -8,6 +8,7 @@ use super::Controller;
 use crate::activity::workbench::page::PageEvent;
 use frame::ToLab;
 use gloo::events::EventListener;
+use gloo::utils::document;
 use js_sys::Date;
 use std::cell::Cell;
 use std::rc::Rc;
@@ -21,10 +22,9 @@ const ACTIVITY_EVENTS: [&str; 5] = ["pointermove", "pointerdown", "keydown", "wh
 
 /// Listens on the document for as long as the page lives.
 pub(crate) fn install(controller: &Rc<Controller>) {
-    let Some(document) = web_sys::window().and_then(|w| w.document()) else { return };
     for touch in ACTIVITY_EVENTS {
         let controller = Rc::clone(controller);
-        EventListener::new(&document, touch, move |_| record_activity(&controller)).forget();
+        EventListener::new(&document(), touch, move |_| record_activity(&controller)).forget();
     }
 }
 

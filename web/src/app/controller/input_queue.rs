@@ -13,6 +13,7 @@ use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
 use gloo::timers::callback::Timeout;
+use gloo::utils::document;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -169,13 +170,12 @@ fn tick_setup_watchdog(
             controller.connection.session_number(),
             controller.state().setup_progress().unwrap_or_default(),
         ));
-        // A hidden tab gets no frames, and set-up only advances with them.
-        let document = web_sys::window().and_then(|window| window.document());
+
         // A seek, or the wait for a recorded command, is as long as the recording makes it.
         let is_replaying =
             controller.state().session.seeking.is_some() || controller.state().is_playing_script();
-        let is_stalled =
-            now == before && !is_replaying && !document.is_some_and(|document| document.hidden());
+        // A hidden tab gets no frames, and set-up only advances with them.
+        let is_stalled = now == before && !is_replaying && !document().hidden();
         let stalled_s = if is_stalled { stalled_s + 1 } else { 0 };
         if controller.state().should_queue_input() {
             if stalled_s < STALLED_MAX_S {

@@ -70,10 +70,8 @@ pub(crate) fn set_manual_mode(controller: &Rc<Controller>, is_on: bool) {
 /// Switches the rules on again, one after the other.
 fn restore_rules(controller: &Rc<Controller>, mut rules: Vec<Rule>) {
     let Some(rule) = rules.pop() else { return controller.act_without_echo(Action::Play) };
-    let (call, deferred) = controller.register_call();
-    controller
-        .connection
-        .send(&ToLab::Manual { call, command: Command::Rule { rule, is_on: true } });
+    let command = Command::Rule { rule, is_on: true };
+    let deferred = controller.call(|call| ToLab::Manual { call, command });
     let controller = Rc::clone(controller);
     when_settled(&deferred.promise, move |_| restore_rules(&controller, rules.clone()));
 }

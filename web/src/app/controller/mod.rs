@@ -26,14 +26,14 @@ pub(crate) mod throttle;
 pub(crate) mod timeline;
 
 use super::share::{LogChange, ShareState, handle_log_change, open_session, session_to_open};
-use crate::activity::event::SessionEvent;
-use crate::activity::event::Signal;
+use crate::activity::event::{SessionEvent, Signal};
 use crate::activity::state::State;
 use crate::activity::update::Input;
 use crate::activity::workbench::library::{self, Resource};
 use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::activity::workbench::{BenchmarkState, Event};
+use crate::browser::boot;
 use crate::browser::fetch::fetch_bytes;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
@@ -43,9 +43,9 @@ use crate::session::params::Params;
 use crate::session::query::Query;
 use crate::session::replay::ReplayEvent;
 use crate::session::{HOST, conductor, params};
-use effects::EventQueue;
-use effects::notify;
+use effects::{EventQueue, notify};
 use frame::{Action, FromLab, ProcessAction, ToLab, session};
+use gloo::dialogs::confirm;
 use gloo::render::{AnimationFrame, request_animation_frame};
 use idle::{enter_idle_if_due, record_activity};
 use input_queue::{InputQueue, poll_setup, submit_input};
@@ -74,7 +74,6 @@ pub(crate) struct Controller {
     events: EventQueue,
     pub(super) load_second_module: Loader,
     pub(crate) lazy_functions: Cell<Option<crate::app::controller::second_module::LazyFunctions>>,
-    /// Pending calls.
     pending_calls: RefCell<Vec<PendingCall>>,
 
     pub(crate) prepared: RefCell<Option<prepared::PreparedSession>>,
@@ -98,10 +97,8 @@ pub(crate) struct Controller {
     pub(crate) ready: Deferred,
 }
 
-/// A message listener.
 pub(crate) type MessageListener = Rc<dyn Fn(&FromLab)>;
 
-/// A pending call and its promise.
 struct PendingCall {
     call: u64,
     /// The number of the session that it was sent to.
@@ -125,7 +122,6 @@ impl Controller {
             load_second_module,
             lazy_functions: Cell::new(None),
             pending_calls: RefCell::default(),
-
             prepared: RefCell::default(),
             queue: InputQueue::default(),
             seeker: Default::default(),
@@ -134,10 +130,8 @@ impl Controller {
             message_listener: RefCell::default(),
             next_draw: RefCell::default(),
             throttle: RenderThrottle::default(),
-
             membership_hash: Cell::default(),
             replay_timer: Default::default(),
-
             idle_clock: Default::default(),
             sharing: ShareState::default(),
             ready: Deferred::new(),
@@ -150,16 +144,11 @@ impl Controller {
         let callback = Closure::<dyn Fn(String)>::new(move |text: String| {
             controller.fail_session(controller.boot_session.get(), text)
         });
-        conductor::on_failure(callback.as_ref().unchecked_ref());
-        // It must live as long as the page.
-        callback.forget();
-        if let Some(text) = conductor::early_failure() {
+        boot::set("onfailure", callback.into_js_value());
+        if let Some(text) = boot::get("failure").as_string() {
             return self.fail_session(0, text);
         }
-        match conductor::boot_worker() {
-            Ok(worker) => self.switcher.boot_worker.replace(Some(worker)),
-            Err(text) => return self.fail_session(0, text),
-        };
+        self.switcher.boot_worker.replace(boot::get("conductor").dyn_into().ok());
 
         let params = Rc::clone(&self.state().session.params);
         self.switcher.playground.replace((params.options.clone(), None));
@@ -239,12 +228,10 @@ impl Controller {
         self.schedule_redraw();
     }
 
-    /// Sets the callback that redraws the page.
     pub(crate) fn set_redraw_listener(&self, listener: Rc<dyn Fn()>) {
         *self.redraw_listener.borrow_mut() = Some(listener);
     }
 
-    /// Sets an extra listener for the session's messages.
     pub(crate) fn set_message_listener(&self, listener: MessageListener) {
         *self.message_listener.borrow_mut() = Some(listener);
     }
@@ -399,21 +386,10 @@ impl Controller {
         self.connection.send(&ToLab::Edited { host: host.into(), edit, text });
     }
 
-    pub(crate) fn trace_hash(&self) -> Deferred {
+    /// Sends a message whose answer settles a promise.
+    pub(crate) fn call(&self, message: impl FnOnce(u64) -> ToLab) -> Deferred {
         let (call, deferred) = self.register_call();
-        self.connection.send(&ToLab::TraceHash { call });
-        deferred
-    }
-
-    pub(crate) fn request_worker_reports(&self) -> Deferred {
-        let (call, deferred) = self.register_call();
-        self.connection.send(&ToLab::Workers { call });
-        deferred
-    }
-
-    pub(crate) fn request_checkpoints(&self) -> Deferred {
-        let (call, deferred) = self.register_call();
-        self.connection.send(&ToLab::Checkpoints { call });
+        self.connection.send(&message(call));
         deferred
     }
 
@@ -628,5 +604,5 @@ fn allows_download(controller: &Controller, name: &str) -> bool {
         return true;
     }
     let question = fill("Save {0} from this course on your computer?", &[&name]);
-    web_sys::window().is_some_and(|window| window.confirm_with_message(&question).unwrap_or(false))
+    confirm(&question)
 }

@@ -21,6 +21,8 @@ use crate::session::params;
 use crate::session::params::Params;
 use draw::texts;
 use frame::{HighlightTarget, Scene};
+use gloo::dialogs::confirm;
+use gloo::utils::window;
 use std::rc::Rc;
 
 const PAPER_SCRIPT: &str = "lab rule off pre-vote; lab rule off check-quorum";
@@ -107,8 +109,7 @@ pub(crate) fn confirm_end_session(controller: &Controller, question: &str) -> bo
     );
     let is_exam = controller.state().is_exam();
     let question = if is_exam { &leaves_exam } else { question };
-    let agrees = |w: web_sys::Window| w.confirm_with_message(question).unwrap_or(true);
-    !is_used || web_sys::window().is_some_and(agrees)
+    !is_used || confirm(question)
 }
 
 /// Replaces this cluster with a scene.
@@ -121,7 +122,7 @@ pub(crate) fn start_scene(controller: &Rc<Controller>, scene: &Scene) {
 pub(crate) fn start_from_query(controller: &Rc<Controller>, query: &str) {
     let requested = params::parse(query);
     for text in requested.warnings {
-        controller.dispatch(PageEvent::Notice(text));
+        controller.show_notice(text);
     }
     let params = (*controller.state().session.params).clone();
     confirm_and_replace_cluster(
@@ -186,7 +187,7 @@ pub(crate) fn reload_with_profile(controller: &Controller, profile: &str) {
     params.options.profile = profile.into();
     // Lessons and scenes fix their profile, so switching leaves them.
     (params.lesson, params.scene) = (None, None);
-    let location = web_sys::window().map(|w| w.location());
+
     // The browser reports a failed navigation itself.
-    let _ = location.map(|l| l.set_search(&params::to_query_string(&params)));
+    let _ = window().location().set_search(&params::to_query_string(&params));
 }

@@ -2,14 +2,15 @@
 
 use super::Controller;
 use crate::activity::workbench::Event;
+use crate::browser::dom::closest;
 use crate::session::query::Encoded;
 use crate::session::replay::{FactsQuery, ReplayEvent};
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
+use gloo::utils::document;
 use js_sys::Date;
 use std::cell::Cell;
 use std::rc::Rc;
-use wasm_bindgen::JsCast;
 
 /// A replay at rest checks this often whether its next step is due.
 const TICK_MS: u32 = 150;
@@ -20,12 +21,9 @@ const KEEPS_REPLAY: &str = ".headline, .replay-buttons, .stage-note, .hold, .les
 
 /// Any other pointer press ends a replay, since a user who acts needs to see the current state.
 pub(crate) fn install(controller: &Rc<Controller>) {
-    let Some(document) = web_sys::window().and_then(|w| w.document()) else { return };
     let controller = Rc::clone(controller);
-    EventListener::new(&document, "pointerdown", move |event| {
-        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
-        let keeps_it =
-            target.is_some_and(|it| it.closest(KEEPS_REPLAY).is_ok_and(|it| it.is_some()));
+    EventListener::new(&document(), "pointerdown", move |event| {
+        let keeps_it = closest(event, KEEPS_REPLAY).is_some();
         if !keeps_it && controller.state().session.diagram.replays.is_playing() {
             controller.dispatch(Event::Replay(ReplayEvent::Stop));
         }

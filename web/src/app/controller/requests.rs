@@ -3,18 +3,18 @@
 use super::Controller;
 use super::effects::{notify, send};
 use super::idle::record_activity;
-use super::input_queue::has_queued_input;
-use super::input_queue::submit_input;
+use super::input_queue::{has_queued_input, submit_input};
 use super::seek::{can_seek, seek, seek_time, visit};
-use crate::activity::event::ActivityEvent;
-use crate::activity::event::Signal;
+use crate::activity::event::{ActivityEvent, Signal};
 use crate::activity::update::Input;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::settings::Settings;
 use crate::activity::workbench::terminal::TerminalEvent;
-use crate::browser::dom::{element_by_selector, element_by_testid};
+use crate::app::controller::interventions::{run_to_reaction, time_out};
+use crate::app::controller::other_cluster::open_other_cluster;
+use crate::browser::dom::{element_by_selector, element_by_testid, focus};
 use crate::browser::promise::Deferred;
 use crate::session::HOST;
 use crate::session::branches::{BranchEvent, SeekTarget};
@@ -101,12 +101,8 @@ impl SessionOwner for Controller {
         match request {
             Request::Act(action) => self.submit_button_action(action),
             Request::Intervene(command) => drop(submit_input(&self, Input::Intervention(command))),
-            Request::TimeOut(names) => {
-                crate::app::controller::interventions::time_out(&self, &names)
-            }
-            Request::Deliver { arrives_us } => {
-                crate::app::controller::interventions::run_to_reaction(&self, arrives_us)
-            }
+            Request::TimeOut(names) => time_out(&self, &names),
+            Request::Deliver { arrives_us } => run_to_reaction(&self, arrives_us),
             Request::Run { host, line, on_end } => {
                 let command = self.run_command(&host, &line);
                 if let Some((command, on_end)) = command.zip(on_end) {
@@ -207,11 +203,7 @@ impl TerminalOwner for Controller {
                 focus_console(&self);
             }
             TerminalRequest::Offer(Offer { line, cluster: Some(cluster) }) => {
-                crate::app::controller::other_cluster::open_other_cluster(
-                    &self,
-                    cluster,
-                    Some(line),
-                )
+                open_other_cluster(&self, cluster, Some(line))
             }
             TerminalRequest::Activate(host) => self.dispatch(TerminalEvent::ActivatePane(host)),
             TerminalRequest::Split => self.dispatch(TerminalEvent::Split),
@@ -277,10 +269,8 @@ pub(crate) fn focus_console(controller: &Rc<Controller>) {
         )),
         () => element_by_testid("console-input"),
     };
-    if let Some(input) = input {
-        // On a small screen the pane appears with the next render and then focuses itself.
-        let _ = input.focus();
-    }
+    // On a small screen the pane appears with the next render and then focuses itself.
+    focus(input);
 }
 
 /// Sends a file to the working directory of a terminal, even during a set-up.

@@ -10,12 +10,10 @@ use crate::activity::event::Signal;
 use crate::activity::link::Link;
 use crate::activity::state::State;
 use crate::activity::workbench::Event;
-use crate::activity::workbench::page::PageEvent;
 use crate::app::share::save::PendingRestore;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
-use crate::session::branches::Recording;
-use crate::session::branches::{BranchEvent, PendingSeek, SeekTarget};
+use crate::session::branches::{BranchEvent, PendingSeek, Recording, SeekTarget};
 use crate::session::conductor::NO_DOWNLOAD;
 use crate::session::params::Params;
 use crate::session::stored::Claim;
@@ -285,6 +283,6 @@ pub(crate) fn recover_from_trap(controller: &Rc<Controller>, text: Option<&str>)
             &[&command, &text],
         ),
     };
-    controller.dispatch(PageEvent::Notice(notice));
+    controller.show_notice(notice);
     fork(controller, branch, Moment { time_us: input.time_us, inputs: *index });
 }

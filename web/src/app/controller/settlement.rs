@@ -1,9 +1,9 @@
 //! Maps the conductor's messages to the results of the page API's promises.
 
-use crate::browser::dom::{get_property, set_property};
+use crate::browser::dom::{get_property, object, set_property};
 use frame::session::CheckpointReport;
 use frame::{FromLab, WorkerReport, session};
-use js_sys::{Array, Object, Promise};
+use js_sys::{Array, Promise};
 use wasm_bindgen::JsValue;
 
 /// How a message settles a promise.
@@ -43,27 +43,7 @@ impl Settlement {
             FromLab::Checkpoints { call, report } => {
                 Settlement::Settle { call: *call, value: Ok(checkpoints_to_js(report)) }
             }
-            FromLab::Frame(_)
-            | FromLab::Session(_)
-            | FromLab::Timeline { .. }
-            | FromLab::Download { .. }
-            | FromLab::Output { .. }
-            | FromLab::Measured { .. }
-            | FromLab::Unfinished { .. }
-            | FromLab::Echo { .. }
-            | FromLab::HiddenLine { .. }
-            | FromLab::Edit { .. }
-            | FromLab::Editor { .. }
-            | FromLab::Hint { .. }
-            | FromLab::LineReport { .. }
-            | FromLab::Board { .. }
-            | FromLab::Profile { .. }
-            | FromLab::LogOut { .. }
-            | FromLab::Completed { .. }
-            | FromLab::Looked { .. }
-            | FromLab::Judged { .. }
-            | FromLab::Kubernetes { .. }
-            | FromLab::Fatal(_) => Settlement::None,
+            _ => Settlement::None,
         }
     }
 }
@@ -75,32 +55,28 @@ pub(crate) fn set_ready(promise: &Promise) {
 
 /// The result of `exec`: `{code, output}`.
 pub(crate) fn exec_result_to_js(code: i32, output: &str) -> JsValue {
-    let object = Object::new();
-    set_property(&object, "code", code);
-    set_property(&object, "output", output);
-    object.into()
+    object! { code: code, output: output }
 }
 
 /// The result of `workers`.
 pub(crate) fn workers_to_js(reports: &[WorkerReport]) -> JsValue {
-    let list = Array::new();
-    for report in reports {
-        let object = Object::new();
-        set_property(&object, "name", &report.name);
-        set_property(&object, "member", &report.member);
-        set_property(&object, "instance", format!("{:x}", report.instance));
-        set_property(&object, "batches_handled", report.batches_handled as f64);
-        set_property(&object, "batches_sent", report.batches_sent as f64);
-        set_property(&object, "memory_bytes", report.memory_bytes as f64);
-        list.push(&object);
-    }
-    list.into()
+    let to_js = |report: &WorkerReport| {
+        object! {
+            name: &report.name,
+            member: &report.member,
+            instance: format!("{:x}", report.instance),
+            batches_handled: report.batches_handled as f64,
+            batches_sent: report.batches_sent as f64,
+            memory_bytes: report.memory_bytes as f64,
+        }
+    };
+    reports.iter().map(to_js).collect::<Array>().into()
 }
 
 /// The result of `checkpoints`.
 pub(crate) fn checkpoints_to_js(report: &CheckpointReport) -> JsValue {
-    let object = Object::new();
-    set_property(&object, "count", report.count);
-    set_property(&object, "bytes", report.bytes as f64);
-    object.into()
+    object! {
+        count: report.count,
+        bytes: report.bytes as f64,
+    }
 }

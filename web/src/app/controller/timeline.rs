@@ -5,7 +5,6 @@ use super::input_queue::submit_input;
 use super::seek::{seek, seek_time};
 use crate::activity::update::Input;
 use crate::activity::workbench::Event;
-use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
 use crate::session::branches::SeekTarget;
@@ -89,7 +88,7 @@ fn continue_step_back(controller: &Rc<Controller>, target_us: Option<frame::Micr
     deferred.reject(text);
     let notice = fill(text, &[]);
     if is_by_user && !controller.state().page.notices.contains(&notice) {
-        controller.dispatch(PageEvent::Notice(notice));
+        controller.show_notice(notice);
     }
 }
 

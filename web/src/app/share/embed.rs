@@ -3,6 +3,7 @@
 use crate::activity::link::Link;
 use crate::activity::screen::Page;
 use crate::activity::state::State;
+use crate::app::controller::address::page_url;
 use crate::app::controller::handle::ControllerHandle;
 use crate::browser::language::say;
 use crate::widgets::link_field::LinkField;
@@ -61,11 +62,7 @@ pub(super) fn render_sections(controller: &ControllerHandle, moment_link: &str) 
         }
     };
     let lesson = has_lesson.then(|| {
-        field(
-            say("From the start"),
-            &without_step(&crate::app::controller::address::page_url(controller)),
-            "share-frame-lesson",
-        )
+        field(say("From the start"), &without_step(&page_url(controller)), "share-frame-lesson")
     });
     html! {
         <>

@@ -17,9 +17,11 @@ use super::controller::second_module::with_second_module;
 use crate::activity::learner::LearnerEvent;
 use crate::activity::state::State;
 use crate::activity::workbench::page::PageEvent;
+use crate::browser::fetch::listen_on_window;
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
 use frame::{FromLab, session};
+use gloo::utils::window;
 use save::{save_session, save_session_soon};
 use session_format::{Branch, Session, link};
 use std::cell::{Cell, RefCell};
@@ -75,44 +77,35 @@ impl LogChange {
 }
 
 /// The URL's query string, plus any parameters that were appended after a link's fragment.
-pub(crate) fn url_query(window: &web_sys::Window) -> String {
-    let hash = linked_fragment(window).unwrap_or_default();
+pub(crate) fn url_query() -> String {
+    let hash = linked_fragment().unwrap_or_default();
     let appended = hash.find('&').map_or("", |at| &hash[at..]);
-    window.location().search().unwrap_or_default() + appended
+    window().location().search().unwrap_or_default() + appended
 }
+
+const CONTENT_PARAMS: [&str; 9] =
+    ["scene", "lesson", "step", "drill", "incident", "exam", "task", "puzzle", "logs"];
 
 /// The parameters that name a scene, lesson, drill or scenario, without the sender's own settings.
 fn content_params(query: &str) -> String {
     // A scenario's seed selects its variant, and is not the session's seed.
     let is_scenario = query.starts_with("incident=") || query.starts_with("exam=");
     let is_kept = |pair: &&str| {
-        let names = [
-            "scene=",
-            "lesson=",
-            "step=",
-            "drill=",
-            "incident=",
-            "exam=",
-            "task=",
-            "puzzle=",
-            "logs=",
-        ];
-        names.iter().any(|name| pair.starts_with(name))
-            || (is_scenario && pair.starts_with("seed="))
+        let name = pair.split_once('=').map_or("", |(name, _)| name);
+        CONTENT_PARAMS.contains(&name) || (is_scenario && name == "seed")
     };
     query.split('&').filter(is_kept).collect::<Vec<_>>().join("&")
 }
 
-pub(crate) fn linked_fragment(window: &web_sys::Window) -> Option<String> {
-    window.location().hash().ok().filter(|hash| link::is_session_fragment(hash))
+pub(crate) fn linked_fragment() -> Option<String> {
+    window().location().hash().ok().filter(|hash| link::is_session_fragment(hash))
 }
 
 /// Saves the session before the page goes away, and follows links that differ only in the fragment.
 pub(crate) fn install(controller: &Rc<Controller>) {
-    let Some(window) = web_sys::window() else { return };
     for name in ["pagehide", "visibilitychange"] {
         let controller = Rc::clone(controller);
-        gloo::events::EventListener::new(&window, name, move |_| {
+        gloo::events::EventListener::new(&window(), name, move |_| {
             // Hiding or closing a tab does not make its session the last one.
             controller.change_state(|it| Rc::make_mut(&mut it.session.claim).is_marked = true);
             // Until now or from now on, the page is in sight.
@@ -131,15 +124,11 @@ pub(crate) fn install(controller: &Rc<Controller>) {
             super::controller::effects::send(&store_listener, LearnerEvent::CatchUp);
         }
     };
-    if let Some(listener) = crate::browser::fetch::listen_on_window("etcdlab-store", on_store_event)
-    {
-        listener.forget();
-    }
+    listen_on_window("etcdlab-store", on_store_event).forget();
 
     let controller = Rc::clone(controller);
-    let target = window.clone();
-    gloo::events::EventListener::new(&target, "hashchange", move |_| {
-        if let Some(fragment) = linked_fragment(&window) {
+    gloo::events::EventListener::new(&window(), "hashchange", move |_| {
+        if let Some(fragment) = linked_fragment() {
             open_session(&controller, Source::Url(fragment), false);
         }
     })
@@ -171,9 +160,8 @@ impl State {
 
 /// The session that the page should start with, if it is not a new one.
 pub(crate) fn session_to_open() -> Option<Source> {
-    let window = web_sys::window()?;
-    let stored = save::load_tab_session(&window).map(Source::Stored);
-    stored.or_else(|| linked_fragment(&window).map(Source::Url))
+    let stored = save::load_tab_session().map(Source::Stored);
+    stored.or_else(|| linked_fragment().map(Source::Url))
 }
 
 /// Replaces the page's session, which has no cluster yet if this one `is_first`. The promise resolves
@@ -245,11 +233,11 @@ pub(crate) fn handle_log_change(controller: &Rc<Controller>, change: LogChange) 
     if change == LogChange::None {
         return;
     }
-    let has_link = || web_sys::window().and_then(|window| linked_fragment(&window)).is_some();
+
     if change == (LogChange::Input { is_work: true }) {
         controller.change_state(State::count_work);
     }
-    if matches!(change, LogChange::Input { .. }) && has_link() {
+    if matches!(change, LogChange::Input { .. }) && linked_fragment().is_some() {
         // The address no longer describes this session.
         update_url(controller);
     }
@@ -259,9 +247,8 @@ pub(crate) fn handle_log_change(controller: &Rc<Controller>, change: LogChange) 
 
 fn report_divergence(controller: &Rc<Controller>) {
     let Some(index) = controller.state().session.branches.diverged_at else { return };
-    if controller.sharing.reported_divergence.replace(controller.connection.session_number())
-        == controller.connection.session_number()
-    {
+    let session = controller.connection.session_number();
+    if controller.sharing.reported_divergence.replace(session) == session {
         return;
     }
     let Some(input) = controller.state().session.branches.log().inputs.get(index as usize).cloned()
@@ -283,7 +270,7 @@ fn report_divergence(controller: &Rc<Controller>) {
 
 fn show_load_notice(controller: &Rc<Controller>, text: String) {
     controller.sharing.notices.borrow_mut().push(text.clone());
-    controller.dispatch(PageEvent::Notice(text));
+    controller.show_notice(text);
 }
 
 fn dismiss_load_notices(controller: &Rc<Controller>) {

@@ -8,37 +8,32 @@ use crate::activity::workbench::layout::{Layout, Pane};
 use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::app::controller::Controller;
-use crate::app::controller::address::open_named;
-use crate::app::controller::address::update_url;
+use crate::app::controller::address::{open_named, update_url};
 use crate::app::controller::seek::{Opening, continue_recording, open_recording};
-use crate::browser::fetch::{fetch, when_settled};
+use crate::browser::fetch::{when_settled, with_uploads};
 use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
 use crate::browser::storage::Stores;
-use crate::session::branches::Recording;
-use crate::session::branches::{Branch, Branches, SeekTarget};
+use crate::session::branches::{Branch, Branches, Recording, SeekTarget};
 use crate::session::params;
 use crate::session::params::Params;
 use crate::session::stored::{self, Claim, HAS_STAND_INS, Summary};
 use crate::views::{Tab, View};
 use draw::texts;
-use js_sys::{Reflect, Uint8Array};
+use gloo::utils::history;
 use session_format::{
     DecodeOutcome, DecodeProblem, INPUTS_MAX, Limit, MACHINES_MAX, Session, file,
 };
 use std::rc::Rc;
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::JsValue;
 
 pub(crate) fn open(controller: &Rc<Controller>, source: Source, is_first: bool) -> Deferred {
     let is_from_url = matches!(source, Source::Url(_));
     let is_api = matches!(source, Source::Api(_));
     let (mut decoded, is_file) = match source {
         Source::Stored(stored) => {
-            return open_stored(
-                controller,
-                stored,
-                OpenOptions { is_first, ..OpenOptions::default() },
-            );
+            let options = OpenOptions { is_first, ..OpenOptions::default() };
+            return open_stored(controller, stored, options);
         }
         // A text file may also hold a link.
         Source::File(text) if !text.contains("#s=") => (file::decode(&text), true),
@@ -55,11 +50,8 @@ pub(crate) fn open(controller: &Rc<Controller>, source: Source, is_first: bool) 
             .view
             .retain(|(name, _)| crate::app::share::LINKED_SETTINGS.contains(&name.as_str()));
     }
-    open_decoded(
-        controller,
-        decoded,
-        OpenOptions { is_file, is_from_url, is_first, ..OpenOptions::default() },
-    )
+    let options = OpenOptions { is_file, is_from_url, is_first, ..OpenOptions::default() };
+    open_decoded(controller, decoded, options)
 }
 
 /// Opens a recording that an activity has made or kept itself.
@@ -84,11 +76,8 @@ struct OpenOptions {
 /// Gives the shown activity its stored session.
 pub(crate) fn continue_stored(controller: &Rc<Controller>, key: &str) {
     if let Some(stored) = super::save::load_resumable(key) {
-        open_stored(
-            controller,
-            stored,
-            OpenOptions { is_for_shown: true, ..OpenOptions::default() },
-        );
+        let options = OpenOptions { is_for_shown: true, ..OpenOptions::default() };
+        open_stored(controller, stored, options);
     }
 }
 
@@ -97,32 +86,22 @@ fn open_stored(
     StoredSession { key, text }: StoredSession,
     options: OpenOptions,
 ) -> Deferred {
-    let controller = Rc::clone(controller);
     let deferred = Deferred::new();
-    let result = deferred.clone();
     let text = Rc::<str>::from(text);
-    let stored = Rc::clone(&text);
     let asking = controller.connection.session_number();
-    let proceed = move |uploads: Result<JsValue, String>| {
+    let controller = Rc::clone(controller);
+    let result = deferred.clone();
+    with_uploads(&Rc::clone(&text), move |lookup| {
         if options.is_for_shown && controller.connection.session_number() != asking {
             return result.reject("the session has ended");
         }
-        let lookup = |key: &str| {
-            let content = Reflect::get(uploads.as_ref().ok()?, &key.into()).ok()?;
-            Some(content.dyn_into::<Uint8Array>().ok()?.to_vec().into())
-        };
-        let mut decoded = file::decode_stored(&stored, &lookup);
+        let mut decoded = file::decode_stored(&text, lookup);
 
         let claim = Some(claim_stored(&key, &mut decoded));
         let options =
             OpenOptions { is_file: true, is_from_url: options.is_first, claim, ..options.clone() };
         result.resolve(&open_decoded(&controller, decoded, options).promise);
-    };
-    if text.contains("\nupload\t") {
-        fetch("loadUploads", Some(&text), proceed)
-    } else {
-        proceed(Ok(JsValue::UNDEFINED))
-    }
+    });
     deferred
 }
 
@@ -175,10 +154,8 @@ fn open_decoded(
             controller.change_state(|it| it.session.is_opening = false);
             open_named(controller);
         }
-        return Deferred::rejected(&explain_problem(
-            problem.unwrap_or(DecodeProblem::Unrecognised),
-            is_file,
-        ));
+        let problem = problem.unwrap_or(DecodeProblem::Unrecognised);
+        return Deferred::rejected(&explain_problem(problem, is_file));
     };
     let missing = session.missing_uploads();
     if !missing.is_empty() {
@@ -193,9 +170,9 @@ fn open_decoded(
     }
     let view = session.view.clone();
     let (mut params, recording) = build_recording(session, &controller.state().session.params);
-    if is_from_url && let Some(window) = web_sys::window() {
+    if is_from_url {
         let Params { workers, completion, is_in_set, .. } =
-            params::parse(&crate::app::share::url_query(&window));
+            params::parse(&crate::app::share::url_query());
         (params.workers, params.completion, params.is_in_set) = (workers, completion, is_in_set);
     }
     let query = params::to_query_string(&params);
@@ -215,11 +192,8 @@ fn open_decoded(
     if let Some(section) = section {
         controller.change_state(|it| Rc::make_mut(&mut it.page.library).section = Some(section));
     }
-    if !is_from_url
-        && !is_for_shown
-        && let Some(history) = web_sys::window().and_then(|it| it.history().ok())
-    {
-        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&query));
+    if !is_from_url && !is_for_shown {
+        let _ = history().replace_state_with_url(&JsValue::NULL, "", Some(&query));
     }
     if !is_first && !is_for_shown {
         crate::app::controller::settlement::set_ready(&deferred.promise);

@@ -1,7 +1,7 @@
 //! A chip in the header that offers to resume the last session, or to go back to the previous one.
 
 use super::save::{go_back, offer_way_back, resume_stored_session, withdraw_resume_offer};
-use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::handle::ControllerHandle;
 use crate::browser::language::{fill, say};
 use crate::session::stored::Summary;
 use crate::widgets::icons::{Icon, render_icon_button};
@@ -16,7 +16,7 @@ pub(crate) fn render_resume_chip(controller: &ControllerHandle, offer: Option<&S
             <button
                 title={(!last_command.is_empty()).then(|| fill("Its last command was: {0}", &[&last_command]))}
                 data-testid="resume"
-                onclick={click_callback(controller, move |controller| resume_stored_session(controller, &key))}
+                onclick={controller.on_click(move |controller| resume_stored_session(controller, &key))}
             >
                 <span class="long">{ say("Resume last session") }</span>
                 <span class="short">{ say("Resume") }</span>
@@ -25,7 +25,7 @@ pub(crate) fn render_resume_chip(controller: &ControllerHandle, offer: Option<&S
                 Icon::Close,
                 say("Keep this new session"),
                 "resume-close",
-                click_callback(controller, withdraw_resume_offer),
+                controller.on_click(withdraw_resume_offer),
             ) }
         </span>
     }
@@ -34,7 +34,7 @@ pub(crate) fn render_resume_chip(controller: &ControllerHandle, offer: Option<&S
 pub(crate) fn render_way_back(controller: &ControllerHandle) -> Html {
     html! {
         <span class="offer resume" data-testid="way-back-offer">
-            <button data-testid="way-back" onclick={click_callback(controller, |it| drop(go_back(it)))}>
+            <button data-testid="way-back" onclick={controller.on_click(|it| drop(go_back(it)))}>
                 <span class="long">{ say("Back to your previous cluster") }</span>
                 <span class="short">{ say("Previous cluster") }</span>
             </button>
@@ -42,7 +42,7 @@ pub(crate) fn render_way_back(controller: &ControllerHandle) -> Html {
                 Icon::Close,
                 say("Stay here. The previous cluster is kept under Your work."),
                 "way-back-close",
-                click_callback(controller, |controller| offer_way_back(controller, None)),
+                controller.on_click(|controller| offer_way_back(controller, None)),
             ) }
         </span>
     }

@@ -6,8 +6,10 @@
 use super::{open_session, query_string, whole_session};
 use crate::activity::link::Link;
 use crate::activity::state::State;
-use crate::activity::workbench::page::PageEvent;
+use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::Controller;
+use crate::app::controller::switch::show_running;
+use crate::app::share::{Source, content_params};
 use crate::browser::fetch::call_boot;
 use crate::browser::language::fill;
 use crate::browser::now_ms;
@@ -15,17 +17,16 @@ use crate::browser::promise::Deferred;
 use crate::browser::site::{is_reload, navigation_type};
 use crate::browser::storage::Stores;
 use crate::session::stored::{self, Claim, HAS_STAND_INS, Summary};
-
 use frame::Micros;
 use frame::session::{SessionInput, SessionLog};
 use gloo::timers::callback::Timeout;
+use gloo::utils::{document, window};
 use js_sys::{Date, Uint8Array};
 use session_format::file::UploadPolicy;
 use session_format::{Session, file};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
-use web_sys::Window;
 
 /// In `sessionStorage`: the session's key and the page's URL, and the session's text.
 const TAB_KEY: &str = "etcd-lab.tab";
@@ -92,7 +93,6 @@ impl Default for Saver {
             offer: RefCell::default(),
             way_back: RefCell::new(load_way_back()),
             restoring: RefCell::default(),
-
             stored_uploads: RefCell::default(),
             next_save_ms: Cell::new(0.0),
             cost_ms: Cell::new(0.0),
@@ -110,13 +110,13 @@ fn summaries() -> Vec<Summary> {
 }
 
 /// The tab's session, if this page load is a reload or a return through the history.
-pub(super) fn load_tab_session(window: &Window) -> Option<StoredSession> {
+pub(super) fn load_tab_session() -> Option<StoredSession> {
     let kind = navigation_type()?;
     let storage = Stores::of_browser().tab;
     let tab = storage.read(TAB_KEY)?;
     let (key, url) = tab.split_once('\n')?;
     // A duplicated tab also counts as `back_forward`.
-    if kind != "reload" && (kind != "back_forward" || window.location().href().ok()? != url) {
+    if kind != "reload" && (kind != "back_forward" || window().location().href().ok()? != url) {
         return None;
     }
     let text = storage.read(TAB_TEXT);
@@ -126,7 +126,7 @@ pub(super) fn load_tab_session(window: &Window) -> Option<StoredSession> {
 /// If the tab's copy does not fit, a reload falls back to the stored one.
 fn write_tab_session(key: &str, text: &str) {
     let storage = Stores::of_browser().tab;
-    let url = web_sys::window().and_then(|it| it.location().href().ok()).unwrap_or_default();
+    let url = window().location().href().unwrap_or_default();
     storage.remove(TAB_TEXT);
     storage.write(TAB_KEY, &format!("{key}\n{url}"));
     storage.write(TAB_TEXT, text);
@@ -244,16 +244,13 @@ fn write_session(controller: &Rc<Controller>, state: &State, query: &str) -> Sto
     let start_ms = Date::now();
     let restoring = pending_restore(controller);
     let is_replaying = state.session.seeking.is_some() || restoring.is_some();
-    if web_sys::window().and_then(|it| it.document()).is_some_and(|it| !it.hidden()) {
+    if !document().hidden() {
         controller.change_state(State::mark_seen);
     }
     let mut claim = Claim::clone(&controller.state().session.claim);
     let view = restoring.map_or_else(|| state.view_settings(), |it| it.view);
-    let mut session = Session {
-        url_query: crate::app::share::content_params(query),
-        view,
-        ..whole_session(controller)
-    };
+    let mut session =
+        Session { url_query: content_params(query), view, ..whole_session(controller) };
     if !is_replaying {
         let tail_us = if state.session.is_paused() { PAUSED_TAIL_US } else { IDLE_TAIL_US };
         cut_idle_tail(&mut session, tail_us, claim.seen_us);
@@ -358,7 +355,7 @@ pub(crate) fn go_back(controller: &Rc<Controller>) -> Option<Deferred> {
     match controller.sharing.saver.way_back.take()? {
         WayBack::Playground { stored, .. } => {
             offer_way_back(controller, Some(way_back_here(controller)));
-            Some(open_session(controller, crate::app::share::Source::Stored(stored), false))
+            Some(open_session(controller, Source::Stored(stored), false))
         }
         WayBack::Activity(link) => {
             crate::app::controller::switch::open(controller, link);
@@ -386,17 +383,13 @@ pub(crate) fn resume_offer(controller: &Controller, state: &State) -> Option<Sum
 
 pub(crate) fn resume_stored_session(controller: &Rc<Controller>, key: &str) {
     withdraw_resume_offer(controller);
-    controller.dispatch(PageEvent::Open(crate::activity::workbench::page::Dialog::None));
-    if crate::app::controller::switch::show_running(controller, key) {
+    controller.dispatch(PageEvent::Open(Dialog::None));
+    if show_running(controller, key) {
         return;
     }
     match load_resumable(key) {
-        Some(stored) => {
-            drop(open_session(controller, crate::app::share::Source::Stored(stored), false))
-        }
-        None => {
-            controller.dispatch(PageEvent::Notice(fill("That session is no longer stored.", &[])))
-        }
+        Some(stored) => drop(open_session(controller, Source::Stored(stored), false)),
+        None => controller.show_notice(fill("That session is no longer stored.", &[])),
     }
 }
 

@@ -1,15 +1,15 @@
 //! The Share dialog: links, the session file and the script export.
 
 use super::open::explain_problem;
-
 use super::{Source, link_to_moment, open_session, session_until_now, whole_session};
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::Controller;
-use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::handle::ControllerHandle;
 use crate::browser::fetch::read_text_file;
-use crate::browser::files::download;
+use crate::browser::files::{download, take_chosen_files};
 use crate::browser::language::{fill, say};
-
+use crate::widgets::button::button;
+use crate::widgets::callback;
 use crate::widgets::link_field::LinkField;
 use crate::widgets::modal::Modal;
 use crate::widgets::text::group_digits;
@@ -83,7 +83,7 @@ fn Sections(props: &Props) -> Html {
     let is_long = length > SAFE_LENGTH;
     let download_file = {
         let checkbox = includes_uploads.clone();
-        click_callback(controller, move |controller| {
+        controller.on_click(move |controller| {
             let includes = checkbox.cast::<HtmlInputElement>().is_some_and(|it| it.checked());
             let uploads = if includes { UploadPolicy::Include } else { UploadPolicy::Omit };
             download(
@@ -92,10 +92,7 @@ fn Sections(props: &Props) -> Html {
             );
         })
     };
-    let open_file = {
-        let controller = Rc::clone(controller);
-        Callback::from(move |event: Event| open_file(&controller, &event))
-    };
+    let open_file = callback!([controller], move |event: Event| open_file(&controller, &event));
     let warnings = [
         is_long.then(|| {
             let text = "Chat and mail programs may cut a link of more than {0} characters. Send \
@@ -171,23 +168,14 @@ fn Sections(props: &Props) -> Html {
                     { say("Include uploads and later edits in the session file. They may contain secrets.") }
                 </label>
                 <div class="verbs">
-                    <button
-                        class={classes!(is_long.then_some("primary"))}
-                        data-testid="session-save"
-                        onclick={download_file}
-                    >
-                        { say("Download session file") }
-                    </button>
+                    { button("session-save", say("Download session file"))
+                        .class(classes!(is_long.then_some("primary"))).on_click(download_file) }
                     <label class="file">
                         { say("Open session file") }
                         <input type="file" data-testid="session-load" onchange={open_file} />
                     </label>
-                    <button
-                        data-testid="script-save"
-                        onclick={click_callback(controller, export_script)}
-                    >
-                        { say("Export as script") }
-                    </button>
+                    { button("script-save", say("Export as script"))
+                        .on_click(controller.on_click(export_script)) }
                 </div>
             </section>
         </>
@@ -201,19 +189,15 @@ fn export_script(controller: &Rc<Controller>) {
 }
 
 fn open_file(controller: &Rc<Controller>, event: &Event) {
-    let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
-    let Some(chosen) = input.files().and_then(|files| files.get(0)) else { return };
+    let Some(chosen) = take_chosen_files(event).pop() else { return };
     controller.dispatch(PageEvent::Open(Dialog::None));
     if chosen.size() > file::BYTES_MAX as f64 {
-        return controller.dispatch(PageEvent::Notice(explain_problem(
-            DecodeProblem::TooLarge(Limit::Bytes),
-            true,
-        )));
+        return controller
+            .show_notice(explain_problem(DecodeProblem::TooLarge(Limit::Bytes), true));
     }
     let controller = Rc::clone(controller);
     read_text_file(&chosen, move |text| match text {
         Ok(text) => drop(open_session(&controller, Source::File(text), false)),
-        Err(text) => controller
-            .dispatch(PageEvent::Notice(fill("The file could not be read: {0}", &[&text]))),
+        Err(text) => controller.show_notice(fill("The file could not be read: {0}", &[&text])),
     });
 }

@@ -2,8 +2,9 @@
 
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::handle::ControllerHandle;
+use crate::browser::files::take_chosen_files;
 use std::cell::RefCell;
-use web_sys::{File, HtmlInputElement};
+use web_sys::File;
 use yew::prelude::*;
 
 thread_local! {
@@ -26,10 +27,7 @@ pub(crate) fn open_explorer(controller: &ControllerHandle, file: Option<File>) {
 pub(crate) fn file_change_handler(controller: &ControllerHandle) -> Callback<Event> {
     let controller = controller.clone();
     Callback::from(move |event: Event| {
-        let input: HtmlInputElement = event.target_unchecked_into();
-        if let Some(file) = input.files().and_then(|files| files.get(0)) {
-            // Reset the input so that the same file can be chosen again.
-            input.set_value("");
+        if let Some(file) = take_chosen_files(&event).pop() {
             open_explorer(&controller, Some(file));
         }
     })

@@ -2,7 +2,6 @@
 
 use crate::activity::update::Input;
 use crate::activity::workbench::Event;
-use crate::activity::workbench::page::PageEvent;
 use crate::app::controller::Controller;
 use crate::app::controller::input_queue::submit_input;
 use crate::app::controller::new_cluster::confirm_and_replace_cluster;
@@ -92,10 +91,10 @@ pub(crate) fn start_from_snapshot(
     has_auth: bool,
 ) {
     if content.len() > SNAPSHOT_MAX_BYTES {
-        return controller.dispatch(PageEvent::Notice(fill(
+        return controller.show_notice(fill(
             "{0} is too large to start as a cluster. The limit is {1} MiB.",
             &[&name, &(SNAPSHOT_MAX_BYTES >> 20)],
-        )));
+        ));
     }
     let Plan { options, file, commands } = Plan::new(&name, content.len(), release, has_auth);
     let params = (*controller.state().session.params).clone();
@@ -131,7 +130,7 @@ fn report_restore_failure(controller: &Rc<Controller>, name: &str, output: &str)
     }
     let text =
         fill("{0} could not be started as a cluster. The terminal shows the error.", &[&name]);
-    controller.dispatch(PageEvent::Notice(text));
+    controller.show_notice(text);
 }
 
 #[cfg(test)]

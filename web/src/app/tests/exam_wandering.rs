@@ -2,7 +2,6 @@
 //! storage and site updates. A cluster is modelled as its list of commands.
 
 use crate::activity::learner::exam_store::AttemptPlace;
-
 use crate::activity::learner::rivals;
 use crate::browser::storage::{self, Stores};
 use frame::GoalView;

@@ -3,9 +3,8 @@
 use super::page::Page;
 use crate::activity::Activity;
 use crate::activity::explanation::asks_why;
-use crate::activity::learner::LearnerEvent;
 use crate::activity::learner::progress::{Progress, StepOutcome};
-use crate::activity::learner::{progress_file, work};
+use crate::activity::learner::{LearnerEvent, progress_file, work};
 use crate::activity::lesson::Phase;
 use crate::activity::lesson::sequence::Onward;
 use crate::activity::lesson::update::LessonEvent::*;

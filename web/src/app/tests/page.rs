@@ -22,8 +22,7 @@ use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::storage::{Browser, Stores};
 use crate::session::HOST;
 use crate::session::branches::{BranchEvent, Branches, PendingSeek, Recording, SeekTarget};
-use crate::session::params::to_query_string;
-use crate::session::params::{LessonLink, Params};
+use crate::session::params::{LessonLink, Params, to_query_string};
 use crate::session::state::Position;
 use crate::session::stored::{self, Claim, Summary};
 use crate::widgets::ByIdentity;
@@ -148,7 +147,6 @@ impl Page {
             is_held: false,
             stop_us: None,
             stores,
-
             now_ms,
             effects: Vec::new(),
             opening: None,
@@ -380,7 +378,6 @@ impl Page {
         self.now_ms += 10;
         let env = Environment {
             stores: self.stores.clone(),
-
             last_call: &self.last_call,
             has_queued_input: false,
             shows_diagram: self.state.shows_diagram(),

@@ -4,7 +4,7 @@ pub(crate) mod seek_progress;
 pub(crate) mod time_controls;
 
 use super::controller::Controller;
-use super::controller::handle::{ControllerHandle, click_callback};
+use super::controller::handle::ControllerHandle;
 use super::controller::timeline::{
     go_to_moment, go_to_time, seek_destination, switch_branch, toggle_comparison,
 };
@@ -13,10 +13,11 @@ use crate::activity::workbench::Event;
 use crate::browser::language::{current_language, fill, say};
 use crate::session::branches::{Branches, branch_label};
 use crate::session::timeline::TimelineEvent;
-use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::menu::render_menu;
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
+use crate::widgets::{ByIdentity, callback};
 use draw::format_coordinate;
 use draw::timeline::{Branch, LANE_HEIGHT, Layout, TooltipGroup, branch_events, title};
 use frame::Micros;
@@ -150,48 +151,31 @@ pub(crate) fn Timeline(props: &Props) -> Html {
         (layout, html)
     });
     let drag = use_mut_ref(|| None::<Drag>);
-    let onpointerdown = {
-        let controller = Rc::clone(controller);
-        let node = node.clone();
-        let drawn = drawn.clone();
-        let drag = drag.clone();
-        Callback::from(move |event: PointerEvent| {
-            let Some(element) = node.cast::<Element>().filter(|_| event.button() == 0) else {
-                return;
-            };
-            // Without the capture, a drag would end where the pointer leaves the timeline.
-            let _ = element.set_pointer_capture(event.pointer_id());
-            *drag.borrow_mut() = Some(handle_pointer_down(&controller, &drawn.0, &element, &event));
-        })
-    };
-    let onpointermove = {
-        let controller = Rc::clone(controller);
-        let node = node.clone();
-        let drawn = drawn.clone();
-        let drag = drag.clone();
-        Callback::from(move |event: PointerEvent| {
-            let mut drag = drag.borrow_mut();
-            let drag = drag.as_mut().filter(|drag| drag.pointer == event.pointer_id());
-            let (Some(drag), Some(element)) = (drag, node.cast::<Element>()) else { return };
-            let (x, _) = pointer_position(&element, &event);
-            drag.start_x.take_if(|start_x| (x - *start_x).abs() >= DRAG_MIN);
-            if drag.start_x.is_none() && drag.branch < controller.state().session.branches.all.len()
-            {
-                go_to_time(&controller, drag.branch, drawn.0.axis.time_at(x));
-            }
-        })
-    };
+    let onpointerdown = callback!([controller, node, drawn, drag], move |event: PointerEvent| {
+        let Some(element) = node.cast::<Element>().filter(|_| event.button() == 0) else {
+            return;
+        };
+        // Without the capture, a drag would end where the pointer leaves the timeline.
+        let _ = element.set_pointer_capture(event.pointer_id());
+        *drag.borrow_mut() = Some(handle_pointer_down(&controller, &drawn.0, &element, &event));
+    });
+    let onpointermove = callback!([controller, node, drawn, drag], move |event: PointerEvent| {
+        let mut drag = drag.borrow_mut();
+        let drag = drag.as_mut().filter(|drag| drag.pointer == event.pointer_id());
+        let (Some(drag), Some(element)) = (drag, node.cast::<Element>()) else { return };
+        let (x, _) = pointer_position(&element, &event);
+        drag.start_x.take_if(|start_x| (x - *start_x).abs() >= DRAG_MIN);
+        if drag.start_x.is_none() && drag.branch < controller.state().session.branches.all.len() {
+            go_to_time(&controller, drag.branch, drawn.0.axis.time_at(x));
+        }
+    });
     let onpointerup = Callback::from(move |_: PointerEvent| *drag.borrow_mut() = None);
-    let onkeydown = {
-        let controller = Rc::clone(controller);
-        let source = source.clone();
-        Callback::from(move |event: KeyboardEvent| {
-            let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key());
-            if is_plain && handle_key(&controller, &source.branches(&overviews), &event) {
-                event.prevent_default();
-            }
-        })
-    };
+    let onkeydown = callback!([controller, source], move |event: KeyboardEvent| {
+        let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key());
+        if is_plain && handle_key(&controller, &source.branches(&overviews), &event) {
+            event.prevent_default();
+        }
+    });
     let time = draw::wording::format_time(*time_us);
     let end = draw::wording::format_time(*end_us);
     let value = match source.ends.len() {
@@ -342,25 +326,13 @@ pub(crate) fn BranchControls(props: &BranchProps) -> Html {
         let is_current = index == branches.current;
         html! {
             <div key={index} class="branch-row">
-                <button
-                    translate="no"
-                    aria-pressed={is_current.to_string()}
-                    data-testid="branch"
-                    data-name={name.clone()}
-                    onclick={click_callback(controller, move |controller| switch_branch(controller, index))}
-                >
-                    { title(&name, &branch.log, from.inputs) }
-                </button>
-                <button
-                    class="link-like"
-                    disabled={is_current || *compared == Some(index)}
-                    aria-label={fill("Compare with {0}", &[&name])}
-                    data-testid="compare-with"
-                    data-name={name}
-                    onclick={controller.event_callback(Event::Timeline(TimelineEvent::Compare(Some(index))))}
-                >
-                    { say("Compare") }
-                </button>
+                { button("branch", title(&name, &branch.log, from.inputs)).pressed(is_current)
+                    .with("translate", "no").with("data-name", name.clone())
+                    .on_click(controller.on_click(move |controller| switch_branch(controller, index))) }
+                { button("compare-with", say("Compare")).class("link-like")
+                    .label(fill("Compare with {0}", &[&name]))
+                    .disabled(is_current || *compared == Some(index)).with("data-name", name)
+                    .on_click(controller.event_callback(Event::Timeline(TimelineEvent::Compare(Some(index))))) }
             </div>
         }
     };
@@ -369,14 +341,9 @@ pub(crate) fn BranchControls(props: &BranchProps) -> Html {
     html! {
         <div class="branch-controls" hidden={*is_hidden || branches.all.len() < 2}>
             { render_menu("branches", current.into(), say("Switch to another branch"), rows) }
-            <button
-                aria-pressed={compared.is_some().to_string()}
-                title={say("Show two branches side by side")}
-                data-testid="compare"
-                onclick={click_callback(controller, toggle_comparison)}
-            >
-                { say("Compare") }
-            </button>
+            { button("compare", say("Compare")).title(say("Show two branches side by side"))
+                .pressed(compared.is_some())
+                .on_click(controller.on_click(toggle_comparison)) }
         </div>
     }
 }

@@ -3,10 +3,11 @@
 use crate::activity::state::State;
 use crate::activity::workbench::Event;
 use crate::app::controller::Controller;
-use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::seek::cancel_seek;
 use crate::browser::language::{fill, say};
 use crate::session::branches::{BranchEvent, PendingSeek, SeekTarget};
+use crate::widgets::button::button;
 use frame::Micros;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -31,9 +32,7 @@ pub(crate) fn render_seek_progress(controller: &ControllerHandle, state: &State)
                 max="1000"
                 value={thousandths.to_string()}
             />
-            <button data-testid="seek-cancel" onclick={click_callback(controller, cancel)}>
-                { say("Cancel") }
-            </button>
+            { button("seek-cancel", say("Cancel")).on_click(controller.on_click(cancel)) }
         </div>
     }
 }

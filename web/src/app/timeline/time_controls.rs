@@ -1,13 +1,14 @@
 //! The time controls: pause, play, step, speed and the timeline.
 
 use crate::activity::state::State;
-use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::timeline::{go_to_present, seek_destination, step_back};
 use crate::app::keyboard;
 use crate::app::lazy::{LazyComponent, render_lazy};
 use crate::browser::dom::element_by_testid;
 use crate::browser::language::{fill, say};
-use crate::widgets::icons::{Icon, render_icon};
+use crate::widgets::button::{button, plain_button};
+use crate::widgets::icons::{Icon, render_labelled};
 use crate::widgets::menu::render_menu;
 use crate::widgets::render_if;
 use draw::texts;
@@ -36,10 +37,7 @@ const STEPS: [(StepTarget, [(&str, char); 2]); 4] = texts([
 #[component]
 pub(crate) fn TimeControls(props: &Props) -> Html {
     let Props { controller, is_paused, has_play, speed, has_steps, branch_controls } = props;
-    let toggle = {
-        let controller = controller.clone();
-        Callback::from(move |_: MouseEvent| keyboard::toggle_pause(&controller))
-    };
+    let toggle = controller.on_click(keyboard::toggle_pause);
     let steps = html! {
         <div class="step-buttons">
             { for STEPS.iter().map(|kind| render_step_buttons(controller, kind)) }
@@ -68,11 +66,8 @@ pub(crate) fn TimeControls(props: &Props) -> Html {
             aria-label={say("Time")}
             data-held={is_paused.to_string()}
         >
-            { render_if(*has_play, || html! {
-                <button class="hold" data-testid="hold-play" {title} onclick={toggle}>
-                    { render_icon(sign) }
-                    <span>{ label }</span>
-                </button>
+            { render_if(*has_play, || {
+                button("hold-play", render_labelled(sign, label)).class("hold").title(title).on_click(toggle)
             }) }
             { render_if(speeds.is_some(), || speeds.clone().unwrap_or_default()) }
             { render_if(*has_steps, || render_menu("step", say("Step"), step_title, steps)) }
@@ -92,7 +87,7 @@ pub(crate) fn render_timeline_row(controller: &ControllerHandle, state: &State) 
         state.session.diagram.shown_frame.time_us
     };
     let time = draw::wording::format_time(time_us);
-    let back = click_callback(controller, |controller| {
+    let back = controller.on_click(|controller| {
         go_to_present(controller);
         // The button is about to disappear.
         element_by_testid("timeline-slider").iter().for_each(|slider| drop(slider.focus()));
@@ -150,7 +145,7 @@ fn render_step_buttons(
             { button(
                 back,
                 "step-back",
-                click_callback(controller, move |controller| step_back(controller, step_kind)),
+                controller.on_click(move |controller| step_back(controller, step_kind)),
             ) }
             { button(forward, "step-forward", controller.action_callback(Action::Step { what: step_kind })) }
         </>
@@ -181,16 +176,11 @@ fn render_speed_option(
         Speed::Max => fill("As fast as possible", &[]),
         Speed::Auto => fill("Real time, slower when something happens", &[]),
     };
-    html! {
-        <button
-            key={name}
-            {title}
-            aria-pressed={(chosen == value).to_string()}
-            onclick={controller.action_callback(Action::Speed { value })}
-        >
-            { speed_label(value) }
-        </button>
-    }
+    plain_button(speed_label(value))
+        .key(name)
+        .title(title)
+        .pressed(chosen == value)
+        .on_click(controller.action_callback(Action::Speed { value }))
 }
 
 fn describe_rate(frame: &Frame) -> String {

@@ -2,12 +2,13 @@
 
 use crate::activity::screen::Controls;
 use crate::activity::workbench::Event;
-use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::replay::repeat_replay;
 use crate::browser::language::{fill, say};
 use crate::session::why_button::render_why_button;
 use crate::views::diagram::choices::{is_startable, isolate_action, process_action_texts};
-use crate::widgets::icons::{Icon, render_icon};
+use crate::widgets::button::{button, plain_button};
+use crate::widgets::icons::{Icon, render_labelled};
 use crate::widgets::render_if;
 use draw::texts;
 use frame::{Action, Frame, MemberView, ProcessAction, Status};
@@ -82,17 +83,10 @@ pub(crate) fn ActionBar(props: &Props) -> Html {
             }
             <div class="verbs always">
                 { render_heal_button(props) }
-                { render_if(has_replay, || html! {
-                    <button
-                        class="replay-again"
-                        title={say("Replay the last command or election step by step")}
-                        data-testid="again"
-                        onclick={click_callback(&props.controller, repeat_replay)}
-                    >
-                        { render_icon(Icon::Replay) }
-                        <span>{ say("Replay") }</span>
-                    </button>
-                }) }
+                { render_if(has_replay, || button("again", render_labelled(Icon::Replay, say("Replay")))
+                    .class("replay-again")
+                    .title(say("Replay the last command or election step by step"))
+                    .on_click(props.controller.on_click(repeat_replay))) }
             </div>
         </div>
     }
@@ -152,11 +146,7 @@ fn render_action_button(
         _ => say(text),
     };
     let onclick = action.map(|action| props.controller.action_callback::<MouseEvent>(action));
-    html! {
-        <button {key} {class} {disabled} title={say(title)} data-testid={key} {onclick}>
-            { label }
-        </button>
-    }
+    button(key, label).key(key).class(class).title(say(title)).disabled(disabled).on_click(onclick)
 }
 
 /// A partition that puts the leader in the largest possible minority.
@@ -184,17 +174,10 @@ fn render_member_actions(member: &MemberView, props: &Props) -> Html {
                     .filter(is_possible)
                     .map(|kind| render_member_button(*kind, member, props, Some("act")))
             }
-            { for isolated.into_iter().map(|action| html! {
-                <button
-                    key="isolate"
-                    data-testid="act-isolate"
-                    class="danger"
-                    title={say("Partition it from all other members (i)")}
-                    onclick={props.controller.action_callback(action)}
-                >
-                    { fill("Cut off {0}", &[&member.name]) }
-                </button>
-            }) }
+            { for isolated.into_iter().map(|action| button("act-isolate", fill("Cut off {0}", &[&member.name]))
+                .key("isolate").class("danger")
+                .title(say("Partition it from all other members (i)"))
+                .on_click(props.controller.action_callback(action))) }
             <span key="why" class="why-slot">
                 { render_why_button(
                     &props.controller.session(),
@@ -203,14 +186,9 @@ fn render_member_actions(member: &MemberView, props: &Props) -> Html {
                     true,
                 ) }
             </span>
-            <button
-                key="all"
-                class="borderless"
-                title={say("Deselect the member (Esc)")}
-                onclick={props.controller.event_callback(Event::Select(None))}
-            >
-                { say("Done") }
-            </button>
+            { plain_button(say("Done")).key("all").class("borderless")
+                .title(say("Deselect the member (Esc)"))
+                .on_click(props.controller.event_callback(Event::Select(None))) }
         </>
     }
 }
@@ -246,17 +224,11 @@ fn render_member_button(
     if !props.has_button(Some(&action), props.controls.names_text(&label)) {
         return html! { <span {key} hidden=true /> };
     }
-    html! {
-        <button
-            {key}
-            class={props.class(Some(&action), class)}
-            title={say(title)}
-            data-testid={testid.map(|id| format!("{id}-{}", kind.as_str()))}
-            onclick={props.controller.action_callback(action.clone())}
-        >
-            { label.clone() }
-        </button>
-    }
+    button(testid.map(|id| format!("{id}-{}", kind.as_str())), label.clone())
+        .key(key)
+        .class(props.class(Some(&action), class))
+        .title(say(title))
+        .on_click(props.controller.action_callback(action.clone()))
 }
 
 fn render_heal_button(props: &Props) -> Html {
@@ -270,14 +242,8 @@ fn render_heal_button(props: &Props) -> Html {
     } else {
         say("Heal all network partitions (h)")
     };
-    html! {
-        <button
-            class={props.class(Some(&Action::Heal), "")}
-            {title}
-            data-testid="heal-all"
-            onclick={props.controller.action_callback(Action::Heal)}
-        >
-            { say("Heal") }
-        </button>
-    }
+    button("heal-all", say("Heal"))
+        .class(props.class(Some(&Action::Heal), ""))
+        .title(title)
+        .on_click(props.controller.action_callback(Action::Heal))
 }

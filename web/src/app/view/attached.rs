@@ -5,10 +5,12 @@ use crate::activity::state::State;
 use crate::app::controller::handle::ControllerHandle;
 use crate::browser::language::{fill, say};
 use crate::views::diagram::link_actions;
+use crate::widgets::button::button;
 use crate::widgets::menu::render_menu;
 use draw::external_clients::ALL_CLIENTS;
 use draw::{external_clients, texts};
 use frame::{Frame, MemberView};
+use gloo::utils::window;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -25,7 +27,7 @@ const STANDALONE_URL: &str = "standalone/";
 pub(crate) fn render_bar(state: &State) -> Html {
     if let Some(text) = &state.session.fatal {
         let reason = REASONS.into_iter().find(|reason| reason == text);
-        let reload = |_| drop(web_sys::window().map(|window| window.location().reload()));
+        let reload = |_| drop(window().location().reload());
         return html! {
             <p class="notice fatal detached" role="alert" data-testid="detached">
                 <span>
@@ -35,7 +37,7 @@ pub(crate) fn render_bar(state: &State) -> Html {
                         { say("The page shows the last state that it received.") }
                     }
                 </span>
-                <button data-testid="reattach" onclick={reload}>{ say("Reconnect") }</button>
+                { button("reattach", say("Reconnect")).on_click(reload) }
             </p>
         };
     }
@@ -88,20 +90,14 @@ pub(crate) fn Blackholes(Props { controller, frame }: &Props) -> Html {
             let actions = link_actions(&frame, from, to, false);
             actions.into_iter().for_each(|action| drop(controller.submit_action(action)));
         };
-        html! {
-            <button
-                key={member.name.clone()}
-                translate="no"
-                aria-label={fill("{0} and {1}", &[&label, &member.name])}
-                aria-pressed={external_clients::is_cut(frame, client, &member.name).to_string()}
-                data-testid="blackhole-switch"
-                data-client={client.to_string()}
-                data-member={member.name.clone()}
-                {onclick}
-            >
-                { &member.name }
-            </button>
-        }
+        button("blackhole-switch", &member.name)
+            .key(member.name.clone())
+            .label(fill("{0} and {1}", &[&label, &member.name]))
+            .pressed(external_clients::is_cut(frame, client, &member.name))
+            .with("translate", "no")
+            .with("data-client", client.to_string())
+            .with("data-member", member.name.clone())
+            .on_click(onclick)
     };
     let row = |client: &str, label: AttrValue| {
         html! {

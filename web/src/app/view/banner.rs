@@ -2,10 +2,14 @@
 //! offer to reload after an upgrade of the site.
 
 use crate::activity::workbench::page::PageEvent;
+use crate::app::controller::address::page_url;
 use crate::app::controller::handle::ControllerHandle;
 use crate::browser::fetch::fetch;
 use crate::browser::language::{fill, say};
+use crate::widgets::button::{button, plain_button};
+use crate::widgets::use_watch;
 use draw::texts;
+use gloo::utils::window;
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -21,19 +25,17 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Banner(props: &Props) -> Html {
     let is_outdated = use_state(|| false);
-    use_effect_with((), {
-        let is_outdated = is_outdated.setter();
-        move |()| fetch("whenUpdated", None, move |result| is_outdated.set(result.is_ok()))
+    use_watch((), is_outdated.setter(), move |(), is_outdated| {
+        fetch("whenUpdated", None, move |result| is_outdated.set(result.is_ok()))
     });
     let update = is_outdated.then(|| {
-        let reload = |_| drop(web_sys::window().map(|window| window.location().reload()));
+        let reload = |_| drop(window().location().reload());
         html! {
             <p key="update" class="notice update" data-testid="update-notice">
                 <span>{ say("A new version of the lab is available.") }</span>
-                <button data-testid="update-reload" onclick={reload}>{ say("Reload") }</button>
-                <button class="borderless" onclick={move |_| is_outdated.set(false)}>
-                    { say("Dismiss") }
-                </button>
+                { button("update-reload", say("Reload")).on_click(reload) }
+                { plain_button(say("Dismiss")).class("borderless")
+                    .on_click(move |_| is_outdated.set(false)) }
             </p>
         }
     });
@@ -41,12 +43,8 @@ pub(crate) fn Banner(props: &Props) -> Html {
         html! {
             <p key={format!("{index} {text}")} class="notice">
                 <span>{ text }</span>
-                <button
-                    class="borderless"
-                    onclick={props.controller.event_callback(PageEvent::Dismiss(index))}
-                >
-                    { say("Dismiss") }
-                </button>
+                { plain_button(say("Dismiss")).class("borderless")
+                    .on_click(props.controller.event_callback(PageEvent::Dismiss(index))) }
             </p>
         }
     };
@@ -54,11 +52,7 @@ pub(crate) fn Banner(props: &Props) -> Html {
         html! {
             <p key="fatal" class="notice fatal" data-testid="fatal">
                 <span>{ fill(ENDED, &[text]) }</span>
-                <a
-                    href={crate::app::controller::address::page_url(&props.controller)}
-                >
-                    { say("Restart the session") }
-                </a>
+                <a href={page_url(&props.controller)}>{ say("Restart the session") }</a>
             </p>
         }
     });

@@ -4,14 +4,13 @@ use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::app::controller::Controller;
 use crate::app::controller::handle::ControllerHandle;
-use crate::browser::language::{current_language, fill, say};
+use crate::browser::dom::{field_value, focus};
+use crate::browser::language::{current_language, fill, fill_plural, say};
 use crate::terminal::cheat_sheet::{Cell, CheatSheetState, Row, TOOLS, command_line, parse};
 use crate::widgets::modal::Modal;
 use crate::widgets::text::render_command_line;
-use draw::plural;
+use crate::widgets::{callback, use_watch};
 use std::rc::Rc;
-use wasm_bindgen::JsCast;
-use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -25,21 +24,8 @@ pub(crate) struct Props {
 pub(crate) fn CheatSheet(props: &Props) -> Html {
     let search = use_state(String::new);
     let field = use_node_ref();
-    use_effect_with(props.open, {
-        let field = field.clone();
-        move |open| {
-            if let (true, Some(field)) = (*open, field.cast::<HtmlElement>()) {
-                let _ = field.focus();
-            }
-        }
-    });
-    let oninput = {
-        let search = search.clone();
-        Callback::from(move |event: InputEvent| {
-            let field = event.target().and_then(|t| t.dyn_into::<HtmlInputElement>().ok());
-            search.set(field.map(|field| field.value()).unwrap_or_default());
-        })
-    };
+    use_watch(props.open, field.clone(), move |open, field| focus(field.cast().filter(|_| *open)));
+    let oninput = callback!([search], move |event: InputEvent| search.set(field_value(&event)));
     let (rows, words) = match &*props.cheats {
         _ if !props.open => (Vec::new(), String::new()),
         CheatSheetState::Loaded(all) => search_rows(all, &search),
@@ -98,7 +84,7 @@ fn search_rows<'a>(all: &'a [Row], search: &str) -> (Vec<&'a Row>, String) {
     let rows: Vec<&Row> = all.iter().filter(|row| row.matches(search)).collect();
     let words = match rows.len() {
         0 => fill("No matches. Try a single word, such as put or member.", &[]),
-        n => fill(plural(n as u64, "{0} task", "{0} tasks"), &[&n]),
+        n => fill_plural(n as u64, "{0} task", "{0} tasks"),
     };
     (rows, words)
 }
@@ -142,16 +128,6 @@ fn render_command(props: &Props, tool: usize, cell: &Cell) -> Html {
     }
 }
 
-/// Fetches the sheet.
-fn fetch_cheat_sheet(callback: impl Fn(CheatSheetState) + Clone + 'static) {
-    crate::browser::fetch::fetch("fetchCheats", None, move |text| {
-        callback(match text {
-            Ok(text) => CheatSheetState::Loaded(parse(&text.as_string().unwrap_or_default())),
-            Err(text) => CheatSheetState::Failed(text),
-        });
-    });
-}
-
 /// Opens the cheat sheet; its text is fetched the first time.
 pub(crate) fn open_cheat_sheet(controller: &Rc<Controller>) {
     controller.dispatch(PageEvent::Open(Dialog::CheatSheet));
@@ -162,6 +138,10 @@ pub(crate) fn open_cheat_sheet(controller: &Rc<Controller>) {
     if wanted {
         controller.dispatch(PageEvent::CheatSheet(CheatSheetState::Loading));
         let controller = Rc::clone(controller);
-        fetch_cheat_sheet(move |cheats| controller.dispatch(PageEvent::CheatSheet(cheats)));
+        crate::browser::fetch::fetch("fetchCheats", None, move |text| {
+            let rows = text.map(|it| parse(&it.as_string().unwrap_or_default()));
+            let cheats = rows.map_or_else(CheatSheetState::Failed, CheatSheetState::Loaded);
+            controller.dispatch(PageEvent::CheatSheet(cheats));
+        });
     }
 }

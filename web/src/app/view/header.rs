@@ -6,21 +6,23 @@ use super::nav::render_nav;
 use crate::activity::link::Link;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::address::open_link;
-use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::new_cluster::switch_profile;
 use crate::app::share::open_share;
 use crate::app::share::resume::{render_resume_chip, render_way_back};
+use crate::browser::dom::field_value;
 use crate::browser::language::{fill, say};
 use crate::session::section::Place;
 use crate::session::stored::Summary;
+use crate::widgets::button::button;
 use crate::widgets::icons::render_logo;
-use crate::widgets::menu::{render_item, render_menu};
-use crate::widgets::render_if;
+use crate::widgets::menu::render_menu;
 use crate::widgets::text::{PRODUCT_NAME, group_digits};
+use crate::widgets::{callback, render_if};
 use draw::{plural, texts};
 use frame::Frame;
 use std::rc::Rc;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
+use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 /// The test id and the title of each of [`draw::story::STORIES`].
@@ -68,15 +70,9 @@ pub(crate) fn Header(props: &Props) -> Html {
             }
             <div class="header-tools">
                 { render_if(is_simulated, || render_search_field(props)) }
-                { render_if(is_simulated, || html! {
-                    <button
-                        title={say("Copy a link to this moment, or save the session")}
-                        data-testid="share-button"
-                        onclick={click_callback(controller, open_share)}
-                    >
-                        { say("Share") }
-                    </button>
-                }) }
+                { render_if(is_simulated, || button("share-button", say("Share"))
+                    .title(say("Copy a link to this moment, or save the session"))
+                    .on_click(controller.on_click(open_share))) }
                 { render_menu("header-more", say("Menu"), say("More options"), render_items(props, &release)) }
             </div>
         </header>
@@ -86,7 +82,7 @@ pub(crate) fn Header(props: &Props) -> Html {
 fn render_search_field(props: &Props) -> Html {
     let controller = props.controller.clone();
     let oninput = Callback::from(move |event: InputEvent| {
-        let query = event.target_unchecked_into::<HtmlInputElement>().value();
+        let query = field_value(&event);
         controller.change_state(|it| Rc::make_mut(&mut it.page.library).query = query);
     });
     html! {
@@ -106,16 +102,12 @@ fn render_search_field(props: &Props) -> Html {
 fn render_items(props: &Props, release: &NodeRef) -> Html {
     let controller = &props.controller;
     let open = |testid, text, dialog| {
-        render_item(testid, text, controller.event_callback(PageEvent::Open(dialog)))
+        button(testid, text).on_click(controller.event_callback(PageEvent::Open(dialog)))
     };
     let story = |(number, (testid, title)): (usize, (&'static str, &'static str))| {
-        render_item(
-            testid,
-            say(title),
-            click_callback(controller, move |it| {
-                open_link(it, Link::Story(draw::story::Place { story: number, scene: 0 }))
-            }),
-        )
+        button(testid, say(title)).on_click(controller.on_click(move |it| {
+            open_link(it, Link::Story(draw::story::Place { story: number, scene: 0 }))
+        }))
     };
     html! {
         <>
@@ -134,7 +126,8 @@ fn render_items(props: &Props, release: &NodeRef) -> Html {
                 </div>
             }) }
             <div class="menu-group">
-                { render_item("cheats-button", say("Cheat sheet"), click_callback(controller, open_cheat_sheet)) }
+                { button("cheats-button", say("Cheat sheet"))
+                    .on_click(controller.on_click(open_cheat_sheet)) }
                 { open("honest-button", say("What is real"), Dialog::WhatIsReal) }
                 { open("help-button", say("Help"), Dialog::Help) }
                 <label>{ say("Language") }{ render_language_select(controller, "language") }</label>
@@ -146,17 +139,13 @@ fn render_items(props: &Props, release: &NodeRef) -> Html {
 /// The etcd release selector. Changing it starts a new session with the same seed.
 fn render_release_select(props: &Props, node: &NodeRef) -> Html {
     let present = &props.release;
-    let onchange = {
-        let controller = props.controller.clone();
-        let present = present.clone();
-        Callback::from(move |event: Event| {
-            if let Some(select) = event.target_dyn_into::<HtmlSelectElement>()
-                && !switch_profile(&controller, &select.value())
-            {
-                select.set_value(&present);
-            }
-        })
-    };
+    let onchange = callback!([controller = props.controller, present], move |event: Event| {
+        if let Some(select) = event.target_dyn_into::<HtmlSelectElement>()
+            && !switch_profile(&controller, &select.value())
+        {
+            select.set_value(&present);
+        }
+    });
     let option = |profile: &&'static str| {
         html! {
             <option key={*profile} translate="no" value={*profile} selected={profile == present}>

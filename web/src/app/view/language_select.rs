@@ -1,28 +1,24 @@
 //! The menu of languages, for the header and for the story's own page.
 
-use crate::activity::workbench::page::PageEvent;
 use crate::app::controller::Controller;
 use crate::app::controller::address::update_url;
 use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::second_module::with_second_module;
+use crate::browser::dom::field_value;
 use crate::browser::fetch::fetch;
 use crate::browser::language;
 use crate::browser::language::{fill, install_translations, say};
+use crate::widgets::callback;
 use std::rc::Rc;
-use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 /// The language selector, for the page and for lessons that are translated.
 pub(crate) fn render_language_select(controller: &ControllerHandle, testid: &'static str) -> Html {
     let present = language::current_code();
-    let onchange = {
-        let controller = controller.clone();
-        Callback::from(move |event: Event| {
-            if let Some(select) = event.target_dyn_into::<HtmlSelectElement>() {
-                switch_language(&controller, select.value());
-            }
-        })
-    };
+    let onchange = callback!([controller], move |event: Event| switch_language(
+        &controller,
+        field_value(&event)
+    ));
     let option = |(code, name): (&'static str, &'static str)| {
         html! {
             <option key={code} lang={code} value={code} selected={present.starts_with(code)}>
@@ -31,12 +27,7 @@ pub(crate) fn render_language_select(controller: &ControllerHandle, testid: &'st
         }
     };
     html! {
-        <select
-            class="language"
-            aria-label={say("Language")}
-            data-testid={testid}
-            {onchange}
-        >
+        <select class="language" aria-label={say("Language")} data-testid={testid} {onchange}>
             { for language::languages().take(1).map(option) }
             <optgroup label={say("Translated by a model, not reviewed by a native speaker")}>
                 { for language::languages().skip(1).map(option) }
@@ -59,7 +50,7 @@ fn switch_language(controller: &Rc<Controller>, code: String) {
         }
         Err(text) => {
             let text = fill("The language could not be loaded: {0}", &[&text]);
-            controller.dispatch(PageEvent::Notice(text));
+            controller.show_notice(text);
         }
     });
 }

@@ -26,7 +26,7 @@ pub(crate) mod terminal;
 pub(crate) mod what_is_real;
 
 use super::controller::address::follow_section;
-use super::controller::handle::{ControllerHandle, click_callback};
+use super::controller::handle::ControllerHandle;
 use super::controller::reports::use_reports;
 use super::controller::requests::focus_console;
 use super::grid::{Grid, Needs, Slot, StageContent, arrange};
@@ -35,23 +35,22 @@ use super::share::save::{has_way_back, resume_offer};
 use crate::activity::screen::{Page, Screen, Stage};
 use crate::activity::state::State;
 use crate::activity::workbench::layout::{Layout, Pane};
-use crate::activity::workbench::page::Dialog;
-use crate::activity::workbench::page::PageEvent;
+use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::say;
 use crate::browser::site::Embed;
+use crate::widgets::button::plain_button;
 use crate::widgets::extras::Selection;
-use crate::widgets::render_if;
-use welcome::Welcome;
-
 use crate::widgets::size::{Viewport, set_slide_scale, slide_scale, window_size};
+use crate::widgets::{keep, render_if, use_watch};
 use banner::Banner;
 use gloo::events::EventListener;
+use gloo::utils::window;
 use header::{Header, render_violations};
 use main_pane::render_main_pane;
-
 use splitter::{Splitter, SplitterId};
 use std::rc::Rc;
 use terminal::{has_words, render_terminal};
+use welcome::Welcome;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -132,28 +131,21 @@ fn primary_owner(state: &State, screen: &Screen, needs: &Needs, grid: &Grid) -> 
 pub(crate) fn App(props: &AppProps) -> Html {
     let controller = &ControllerHandle::new(&props.controller);
     let redraw = use_force_update();
-    use_effect_with((), {
-        let controller = controller.clone();
-        move |()| {
-            let redraw = Rc::new(move || redraw.force_update());
-            controller.set_redraw_listener(redraw.clone());
-            // Redraws at once, so that no frame has the new size with the old grid.
-            let listener = web_sys::window().map(|window| {
-                EventListener::new(&window, "resize", move |_| {
-                    controller.dispatch(PageEvent::WindowResized(window_size()));
-                    redraw();
-                })
-            });
-            move || drop(listener)
-        }
+    use_watch((), controller.clone(), move |(), controller| {
+        let redraw = Rc::new(move || redraw.force_update());
+        controller.set_redraw_listener(redraw.clone());
+        // Redraws at once, so that no frame has the new size with the old grid.
+        keep(EventListener::new(&window(), "resize", move |_| {
+            controller.dispatch(PageEvent::WindowResized(window_size()));
+            redraw();
+        }))
     });
     let state: State = controller.state().clone();
     use_second_module(controller, state.needs_second_module());
     use_reports(controller, &state);
     // Whatever shows a pane also closes the section.
-    use_effect_with(state.page.library.section, {
-        let controller = controller.clone();
-        move |_| follow_section(&controller)
+    use_watch(state.page.library.section, controller.clone(), move |_, controller| {
+        follow_section(&controller)
     });
 
     let screen = state.screen();
@@ -192,13 +184,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
             data-presenting={state.page.is_presenting.to_string()}
             data-board={(state.main_page() == Page::Board).to_string()}
         >
-            <button
-                class="unseen skip"
-                hidden={!has_panes || Embed::is_single_pane()}
-                onclick={click_callback(controller, focus_console)}
-            >
-                { say("Skip to the terminal") }
-            </button>
+            { plain_button(say("Skip to the terminal")).class("unseen skip")
+                .hidden(!has_panes || Embed::is_single_pane())
+                .on_click(controller.on_click(focus_console)) }
             <Header
                 controller={controller.clone()}
                 is_hidden={has_story || !state.has_header(needs.has_words)}

@@ -2,10 +2,12 @@
 //!
 //! `offline.js` does the work and publishes its status as an event on the window.
 
+use crate::browser::dom::get_property;
 use crate::browser::fetch::{fetch, listen_on_window};
 use crate::browser::language::{fill, say};
+use crate::widgets::button::button;
+use crate::widgets::{capture, keep, use_watch};
 use draw::texts;
-use js_sys::Reflect;
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
@@ -34,7 +36,7 @@ const EVICTION: &str = texts(
 
 impl Status {
     fn from_js(detail: &JsValue) -> Status {
-        let field = |name: &str| Reflect::get(detail, &name.into()).unwrap_or_default();
+        let field = |name: &str| get_property(detail, name);
         let count = |name| field(name).as_f64().unwrap_or_default() as u64;
         Status {
             problem: field("problem").as_string().unwrap_or_default(),
@@ -97,32 +99,21 @@ fn to_megabytes(bytes: u64) -> u64 {
 #[component]
 pub(crate) fn Offline(props: &Props) -> Html {
     let status = use_state_eq(Status::default);
-    use_effect_with((), {
-        let status = status.setter();
-        move |()| {
-            let listener =
-                listen_on_window("etcdlab-offline", move |it| status.set(Status::from_js(&it)));
-            move || drop(listener)
-        }
+    use_watch((), status.setter(), move |(), status| {
+        keep(listen_on_window("etcdlab-offline", move |it| status.set(Status::from_js(&it))))
     });
     // A call fails only if `offline.js` itself cannot be fetched.
-    let call = {
-        let status = status.setter();
-        move |function| {
-            let status = status.clone();
-            fetch(function, None, move |result| {
-                if result.is_err() {
-                    status.set(Status { problem: "network".into(), ..Status::default() });
-                }
-            });
-        }
-    };
-    use_effect_with(props.open, {
-        let call = call.clone();
-        move |open| {
-            if *open {
-                call("refreshOffline");
+    let call = capture!([status = status.setter()], move |function| {
+        let status = status.clone();
+        fetch(function, None, move |result| {
+            if result.is_err() {
+                status.set(Status { problem: "network".into(), ..Status::default() });
             }
+        });
+    });
+    use_watch(props.open, call.clone(), move |open, call| {
+        if *open {
+            call("refreshOffline");
         }
     });
     let state = status.state_attribute();
@@ -160,13 +151,8 @@ pub(crate) fn Offline(props: &Props) -> Html {
                 }
             </div>
             if state != "unavailable" {
-                <button
-                    data-testid="offline-download"
-                    aria-disabled={is_inactive.to_string()}
-                    {onclick}
-                >
-                    { label }
-                </button>
+                { button("offline-download", label).with("aria-disabled", is_inactive.to_string())
+                    .on_click(onclick) }
             }
         </section>
     }

@@ -6,6 +6,7 @@ use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::app::controller::handle::ControllerHandle;
 use crate::browser::language::say;
+use crate::widgets::button::plain_button;
 use yew::prelude::*;
 
 pub(crate) fn render_bottom_nav(controller: &ControllerHandle, state: &State) -> Html {
@@ -15,16 +16,11 @@ pub(crate) fn render_bottom_nav(controller: &ControllerHandle, state: &State) ->
     let button = |pane: Pane| {
         let current = (pane == shown).then_some("page");
         let done = (is_passed && pane == Pane::Lesson).then_some("done");
-        html! {
-            <button
-                key={pane.as_str()}
-                class={done}
-                aria-current={current}
-                onclick={controller.event_callback::<MouseEvent>(Event::Show(pane))}
-            >
-                { if has_editor && pane == Pane::Lesson { say("Steps") } else { pane.title() } }
-            </button>
-        }
+        plain_button(if has_editor && pane == Pane::Lesson { say("Steps") } else { pane.title() })
+            .key(pane.as_str())
+            .class(done)
+            .with("aria-current", current)
+            .on_click(controller.event_callback::<MouseEvent>(Event::Show(pane)))
     };
     let has = |pane: &Pane| has_guide_pane || *pane != Pane::Lesson;
     html! {

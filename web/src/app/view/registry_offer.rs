@@ -1,6 +1,6 @@
 //! The `/registry` tab of a cluster without Kubernetes.
 
-use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::other_cluster::open_other_cluster;
 use crate::browser::language::say;
 use crate::terminal::view::tip::prefetch_kubernetes;
@@ -15,7 +15,7 @@ const EXAMPLE_KEYS: &str = "\
 /registry/services/specs/default/kubernetes";
 
 pub(crate) fn render_registry_offer(controller: &ControllerHandle) -> Html {
-    let open = click_callback(controller, |controller| {
+    let open = controller.on_click(|controller| {
         open_other_cluster(controller, OtherCluster::Kubernetes(SCENE.into()), None);
     });
     html! {

@@ -1,9 +1,11 @@
 //! A scene's description, shown at the top of the page until the user closes it.
 
-use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::new_cluster::restart_cluster;
 use crate::browser::language::say;
 use crate::place::library::view::cards::{render_scene_summary, scene_text};
+use crate::widgets::button::button;
+use crate::widgets::callback;
 use frame::Scene;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -23,10 +25,7 @@ pub(crate) fn SceneIntro(props: &Props) -> Html {
     let Some((scene, text)) = scene.and_then(|scene| Some((scene, scene_text(scene)?))) else {
         return html! { <section class="setting" hidden=true /> };
     };
-    let done = {
-        let name = scene.name.clone();
-        Callback::from(move |_: MouseEvent| read.set(name.clone()))
-    };
+    let done = callback!([name = scene.name], move |_: MouseEvent| read.set(name.clone()));
     html! {
         <section class="setting" aria-label={say("Scene")} data-testid="scene">
             <p>
@@ -34,13 +33,9 @@ pub(crate) fn SceneIntro(props: &Props) -> Html {
                 { " " }
                 { render_scene_summary(scene) }
             </p>
-            <button
-                data-testid="scene-again"
-                onclick={click_callback(&props.controller, restart_cluster)}
-            >
-                { say("Restart scene") }
-            </button>
-            <button class="borderless" data-testid="scene-close" onclick={done}>{ say("Close") }</button>
+            { button("scene-again", say("Restart scene"))
+                .on_click(props.controller.on_click(restart_cluster)) }
+            { button("scene-close", say("Close")).class("borderless").on_click(done) }
         </section>
     }
 }

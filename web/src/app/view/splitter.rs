@@ -7,6 +7,7 @@ use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::requests::change_settings;
 use crate::browser::language::say;
 use crate::views::Height;
+use crate::widgets::callback;
 use draw::texts;
 use web_sys::Element;
 use yew::prelude::*;
@@ -84,30 +85,24 @@ pub(crate) fn Splitter(props: &Props) -> Html {
             event.prevent_default();
         }
     });
-    let onpointermove = {
-        let place = place.clone();
-        Callback::from(move |event: PointerEvent| {
-            let percent =
-                (event.buttons() == 1).then(|| pointer_percent(edge, &event, panes)).flatten();
-            if let Some(percent) = percent {
-                let (controller, settings) = place(percent);
-                // Saved when the drag ends.
-                controller.dispatch(PageEvent::Settings(settings));
-            }
-        })
-    };
-    let onpointerup = {
-        let controller = props.controller.clone();
-        Callback::from(move |_: PointerEvent| controller.state().page.settings.save())
-    };
-    let ondblclick = {
-        let place = place.clone();
-        Callback::from(move |_: MouseEvent| {
-            let (controller, settings) =
-                place(i32::from(edge.position_percent(&PaneSizes::default())));
-            change_settings(&controller, settings);
-        })
-    };
+    let onpointermove = callback!([place], move |event: PointerEvent| {
+        let percent =
+            (event.buttons() == 1).then(|| pointer_percent(edge, &event, panes)).flatten();
+        if let Some(percent) = percent {
+            let (controller, settings) = place(percent);
+            // Saved when the drag ends.
+            controller.dispatch(PageEvent::Settings(settings));
+        }
+    });
+    let onpointerup = callback!([controller = props.controller], move |_: PointerEvent| controller
+        .state()
+        .page
+        .settings
+        .save());
+    let ondblclick = callback!([place], move |_: MouseEvent| {
+        let (controller, settings) = place(i32::from(edge.position_percent(&PaneSizes::default())));
+        change_settings(&controller, settings);
+    });
     let value = edge.position_percent(&panes);
     let pressed = props.controller.clone();
     let onkeydown = Callback::from(move |event: KeyboardEvent| {

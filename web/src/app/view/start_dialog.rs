@@ -2,10 +2,12 @@
 
 use super::header::format_check_summary;
 use crate::activity::workbench::library::Library;
-use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::new_cluster::{start_from_query, start_scene};
+use crate::browser::dom::get_property;
 use crate::browser::language::{fill, say};
 use crate::place::library::view::cards::scene_text;
+use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
 use crate::widgets::text::render_facts_list;
 use draw::texts;
@@ -35,17 +37,10 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
         let begin = {
             let [members, profile, seed, v2, paper] =
                 [&members, &profile, &seed, &v2, &paper].map(NodeRef::clone);
-            click_callback(&props.controller, move |controller| {
-                let chosen = |list: &NodeRef| {
-                    list.cast::<HtmlSelectElement>().map(|list| list.value()).unwrap_or_default()
-                };
-                let seed = seed.cast::<HtmlInputElement>().map(|field| field.value());
-                let members = chosen(&members);
-                let profile = chosen(&profile);
-                let seed = seed.unwrap_or_default();
-                let v2 = u8::from(
-                    v2.cast::<HtmlInputElement>().is_some_and(|it| it.checked() && !it.disabled()),
-                );
+            props.controller.on_click(move |controller| {
+                let [members, profile, seed] = [&members, &profile, &seed].map(value_of);
+                let v2 = v2.cast::<HtmlInputElement>().filter(|it| !it.disabled());
+                let v2 = u8::from(v2.is_some_and(|it| it.checked()));
                 let is_paper = paper.cast::<HtmlInputElement>().is_some_and(|it| it.checked());
                 let raft = if is_paper { "paper" } else { "etcd" };
                 start_from_query(
@@ -92,9 +87,7 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
                             data-testid="door-seed"
                         />
                     </label>
-                    <button class="primary" data-testid="new-cluster" onclick={begin}>
-                        { say("Start") }
-                    </button>
+                    { button("new-cluster", say("Start")).class("primary").on_click(begin) }
                 </div>
                 <h3>{ say("The present cluster") }</h3>
                 { render_status(props) }
@@ -113,6 +106,10 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
             { body }
         </Modal>
     }
+}
+
+fn value_of(field: &NodeRef) -> String {
+    field.get().and_then(|it| get_property(&it, "value").as_string()).unwrap_or_default()
 }
 
 fn render_status(props: &Props) -> Html {
@@ -185,7 +182,7 @@ fn render_scenes(props: &Props) -> Html {
     let choice = |scene: &Scene| {
         let text = scene_text(scene).cloned().unwrap_or_default();
         let chosen = scene.clone();
-        let onclick = click_callback(&props.controller, move |it| start_scene(it, &chosen));
+        let onclick = props.controller.on_click(move |it| start_scene(it, &chosen));
         html! {
             <li key={scene.name.clone()}>
                 <button lang={text.language} data-testid={format!("scene-{}", scene.name)} {onclick}>
@@ -218,8 +215,8 @@ fn render_group(title: AttrValue, choices: Html) -> Html {
 /// A plain cluster, and one of the last release that serves both APIs.
 fn render_plain_choices(controller: &ControllerHandle) -> Html {
     let choice = |testid: &'static str, title: AttrValue, query: &'static str| {
-        let onclick = click_callback(controller, move |it| start_from_query(it, query));
-        html! { <li><button data-testid={testid} {onclick}>{ title }</button></li> }
+        let onclick = controller.on_click(move |it| start_from_query(it, query));
+        html! { <li>{ button(testid, title).on_click(onclick) }</li> }
     };
     let choices = [
         choice("door-plain", say("Three members"), ""),

@@ -8,12 +8,13 @@ use crate::activity::workbench::layout::{AddedControls, Layout, Pane};
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::Controller;
 use crate::app::controller::effects::notify;
-use crate::app::controller::handle::{ControllerHandle, click_callback};
+use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::second_module::with_second_module;
 use crate::browser::language::say;
 use crate::views::{Share, Tab, View};
+use crate::widgets::button::button;
 use crate::widgets::icons::{Icon, render_icon};
-use crate::widgets::menu::{render_item, render_menu, render_switch};
+use crate::widgets::menu::render_menu;
 use crate::widgets::render_if;
 use crate::widgets::save_picture::render_formats;
 use std::rc::Rc;
@@ -162,17 +163,11 @@ pub(crate) fn Tabs(props: &Props) -> Html {
     let has_tab = |entry: &Entry| entry.is_main && open_tab.is_none();
     let buttons = |are_main: bool| -> Html {
         let button = |&Entry { target, ref title, testid, is_shown, .. }: &Entry| {
-            html! {
-                <button
-                    key={testid}
-                    aria-pressed={is_shown.to_string()}
-                    data-view=""
-                    data-testid={testid}
-                    onclick={click_callback(controller, move |it| show(it, target))}
-                >
-                    { title }
-                </button>
-            }
+            button(testid, title)
+                .key(testid)
+                .pressed(is_shown)
+                .with("data-view", "")
+                .on_click(controller.on_click(move |it| show(it, target)))
         };
         props.entries.iter().filter(|it| has_tab(it) == are_main).map(button).collect()
     };
@@ -200,15 +195,9 @@ pub(crate) fn Tabs(props: &Props) -> Html {
             </div>
             <div class="pane-buttons">
                 { render_if(props.has_present, || render_present_button(props)) }
-                { render_if(props.has_new_cluster, || html! {
-                    <button
-                        title={say("This cluster's seed and checks; start a new cluster or a scene")}
-                        data-testid="door-button"
-                        onclick={controller.event_callback(PageEvent::Open(Dialog::Start))}
-                    >
-                        { say("New cluster") }
-                    </button>
-                }) }
+                { render_if(props.has_new_cluster, || button("door-button", say("New cluster"))
+                    .title(say("This cluster's seed and checks; start a new cluster or a scene"))
+                    .on_click(controller.event_callback(PageEvent::Open(Dialog::Start)))) }
             </div>
         </div>
     }
@@ -221,7 +210,7 @@ fn render_present_button(props: &Props) -> Html {
             class={classes!("borderless", "present", is_on.then_some("exit"))}
             title={say("Larger text and fewer controls, for a projector")}
             data-testid="present"
-            onclick={click_callback(&props.controller, move |it| crate::app::keyboard::present(it, !is_on))}
+            onclick={props.controller.on_click(move |it| crate::app::keyboard::present(it, !is_on))}
         >
             if is_on {
                 { say("Exit") }
@@ -241,54 +230,32 @@ fn render_options(props: &Props) -> Html {
     if let Some(added @ AddedControls { cluster, tools }) = props.added {
         let toggle = |added| send(Event::AddControls(added));
         items.extend([
-            render_switch(
-                "add-faults",
-                say("Faults and time"),
-                cluster,
-                toggle(AddedControls { cluster: !cluster, ..added }),
-            ),
-            render_switch(
-                "add-tools",
-                say("Filters and switches"),
-                tools,
-                toggle(AddedControls { tools: !tools, ..added }),
-            ),
+            button("add-faults", say("Faults and time"))
+                .pressed(cluster)
+                .on_click(toggle(AddedControls { cluster: !cluster, ..added })),
+            button("add-tools", say("Filters and switches"))
+                .pressed(tools)
+                .on_click(toggle(AddedControls { tools: !tools, ..added })),
         ]);
     }
     let Props { shows_heartbeats: heartbeats, shows_keepalives: keepalives, .. } = *props;
     items.extend([
-        render_switch(
-            "show-heartbeats",
-            say("Show heartbeats"),
-            heartbeats,
-            send(PageEvent::Heartbeats(!heartbeats).into()),
-        ),
-        render_switch(
-            "show-keepalives",
-            say("Show keep-alives"),
-            keepalives,
-            send(PageEvent::Keepalives(!keepalives).into()),
-        ),
+        button("show-heartbeats", say("Show heartbeats"))
+            .pressed(heartbeats)
+            .on_click(send(PageEvent::Heartbeats(!heartbeats).into())),
+        button("show-keepalives", say("Show keep-alives"))
+            .pressed(keepalives)
+            .on_click(send(PageEvent::Keepalives(!keepalives).into())),
         render_if(props.has_selection, || {
-            render_item(
-                "member-details",
-                say("Member details and links"),
-                send(Event::Tab(Some(Tab::Members))),
-            )
+            button("member-details", say("Member details and links"))
+                .on_click(send(Event::Tab(Some(Tab::Members))))
         }),
         render_if(props.offers_manual_mode, || {
-            render_item(
-                "manual-on",
-                say("Manual mode"),
-                click_callback(controller, enter_manual_mode),
-            )
+            button("manual-on", say("Manual mode")).on_click(controller.on_click(enter_manual_mode))
         }),
         render_if(!props.has_present, || {
-            render_item(
-                "present",
-                say("Present"),
-                click_callback(controller, |it| crate::app::keyboard::present(it, true)),
-            )
+            button("present", say("Present"))
+                .on_click(controller.on_click(|it| crate::app::keyboard::present(it, true)))
         }),
         render_formats("stage-picture"),
     ]);
@@ -300,13 +267,10 @@ fn render_options(props: &Props) -> Html {
         };
         let maximise = Event::Maximise((!props.is_maximised).then_some(Pane::Cluster));
         items.extend([
-            render_item("layout", label, send(Event::Layout(layout.other()))),
-            render_switch(
-                "maximise-stage",
-                say("Hide the terminal"),
-                props.is_maximised,
-                send(maximise),
-            ),
+            button("layout", label).on_click(send(Event::Layout(layout.other()))),
+            button("maximise-stage", say("Hide the terminal"))
+                .pressed(props.is_maximised)
+                .on_click(send(maximise)),
         ]);
     }
     items.into_iter().collect()

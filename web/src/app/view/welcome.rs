@@ -5,9 +5,10 @@ use crate::activity::link::Link;
 use crate::app::controller::Controller;
 use crate::app::controller::address::{open_link, open_section};
 use crate::app::controller::effects::send;
-use crate::app::controller::handle::{ControllerHandle, click_callback, render_button};
+use crate::app::controller::handle::ControllerHandle;
 use crate::browser::language::say;
 use crate::session::section::Section;
+use crate::widgets::button::{Button, button};
 use crate::widgets::icons::{Icon, render_icon_button};
 use crate::widgets::render_if;
 use std::rc::Rc;
@@ -30,9 +31,11 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Welcome(props: &Props) -> Html {
     let controller = &props.controller;
-    let button = |is_shown, text, class, testid, action: fn(&Rc<Controller>)| {
-        render_if(is_shown, || render_button(controller, text, class, testid, action))
+    let offer = |is_shown, button: Button, action: fn(&Rc<Controller>)| {
+        render_if(is_shown, || button.on_click(controller.on_click(action)))
     };
+    let story = button("welcome-story", say("See how it works, in 5 minutes")).class("primary");
+    let lessons = button("welcome-lessons", say("Lessons"));
     let is_first = props.is_front_page;
     html! {
         <section
@@ -46,26 +49,20 @@ pub(crate) fn Welcome(props: &Props) -> Html {
             </div>
             <div class="welcome-start">
                 { props.review.clone() }
-                { button(is_first, say("See how it works, in 5 minutes"), "primary", "welcome-story", |it| {
-                    open_link(it, Link::Story(Default::default()))
-                }) }
+                { offer(is_first, story, |it| open_link(it, Link::Story(Default::default()))) }
                 if props.has_progress {
-                    <button
-                        data-testid="invite"
-                        onclick={click_callback(controller, |it| send(it, LearnerEvent::Continue))}
-                    >
-                        { props.next_lesson.clone() }
-                    </button>
+                    { button("invite", props.next_lesson.clone())
+                        .on_click(controller.on_click(|it| send(it, LearnerEvent::Continue))) }
                 } else {
-                    { button(is_first, say("Lessons"), "", "welcome-lessons", |it| open_section(it, Section::Lessons)) }
+                    { offer(is_first, lessons, |it| open_section(it, Section::Lessons)) }
                 }
-                { button(props.is_cover, say("Playground"), "", "welcome-playground", dismiss) }
+                { offer(props.is_cover, button("welcome-playground", say("Playground")), dismiss) }
             </div>
             { render_if(!props.is_cover, || render_icon_button(
                 Icon::Close,
                 say("Close the welcome message"),
                 "invite-close",
-                click_callback(controller, dismiss),
+                controller.on_click(dismiss),
             )) }
         </section>
     }

@@ -3,9 +3,10 @@
 
 use crate::activity::workbench::BenchmarkState;
 use crate::app::api::ops_per_second;
-use crate::app::benchmark::Load;
+use crate::app::benchmark::{Load, measure_load};
 use crate::app::controller::handle::ControllerHandle;
 use crate::browser::language::{fill, say};
+use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
 use crate::widgets::text::group_digits;
 use draw::texts;
@@ -128,12 +129,7 @@ pub(crate) fn WhatIsRealDialog(props: &Props) -> Html {
 }
 
 fn render_benchmark(props: &Props) -> Html {
-    let measure = {
-        let controller = props.controller.clone();
-        Callback::from(move |_: MouseEvent| {
-            crate::app::benchmark::measure_load(&controller, Load::default());
-        })
-    };
+    let measure = props.controller.on_click(|it| drop(measure_load(it, Load::default())));
     let running = props.measure == BenchmarkState::Running;
     let ours = match &props.measure {
         BenchmarkState::Idle => fill("not measured yet", &[]),
@@ -163,30 +159,18 @@ fn render_benchmark(props: &Props) -> Html {
                     </dd>
                 </div>
             </dl>
-            <button
-                class="primary"
-                disabled={running}
-                hidden={props.controller.state().session.params.is_attached}
-                data-testid="measure"
-                title={say("Runs a 3 s benchmark in a separate cluster and measures the last 1.5 s")}
-                onclick={measure}
-            >
-                { say("Run benchmark") }
-            </button>
+            { button("measure", say("Run benchmark")).class("primary")
+                .title(say("Runs a 3 s benchmark in a separate cluster and measures the last 1.5 s"))
+                .hidden(props.controller.state().session.params.is_attached).disabled(running)
+                .on_click(measure) }
         </div>
     }
 }
 
 fn describe_load(measure: &BenchmarkState) -> String {
     match measure {
-        BenchmarkState::Done(Measurement {
-            done,
-            wall_us,
-            in_flight,
-            value_bytes,
-            virtual_us,
-            ..
-        }) => {
+        BenchmarkState::Done(result) => {
+            let Measurement { done, wall_us, in_flight, value_bytes, virtual_us, .. } = result;
             let wall = draw::wording::format_duration(*wall_us);
             let time = draw::wording::format_duration(*virtual_us);
             fill(

@@ -3,19 +3,17 @@
 
 pub(crate) mod view;
 
-use crate::activity::handle::ActivityHandle;
-use crate::activity::handle::PageRequest;
+use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::learner::assignment::{ActiveAssignment, AssignmentEvent, INCIDENT_STEP};
-use crate::activity::lesson::exam::update::ExamEvent;
-use crate::activity::workbench::library::{self, Library};
-use crate::activity::workbench::page::PageState;
-use crate::browser::storage::Stores;
-
 use crate::activity::learner::progress::PUZZLE_STEP;
-use crate::activity::workbench::page::{Dialog, PageEvent};
-
+use crate::activity::lesson::exam::unsettled_task;
+use crate::activity::lesson::exam::update::ExamEvent;
+use crate::activity::puzzle::whiteboard::find_puzzle;
+use crate::activity::workbench::library::{self, Library};
+use crate::activity::workbench::page::{Dialog, PageEvent, PageState};
 use crate::browser::language::{fill, say};
 use crate::browser::now_ms;
+use crate::browser::storage::Stores;
 use crate::widgets::ByIdentity;
 use classroom::{Assignment, DecodeError, Item, ItemResult, Score, Submission};
 use practice::TaskAttempt;
@@ -55,8 +53,7 @@ pub(crate) fn ungraded_assigned_exam(page: &ActivityHandle) -> Option<(String, u
     let exam = library.catalogue()?.exam(active.assignment.exam()?)?;
     let exam = &exam.drawn(active.assignment.seed);
     let attempt = learner.attempt_place(&Stores::of_browser(), exam, active.assignment.seed).load();
-    crate::activity::lesson::exam::unsettled_task(&attempt, exam)
-        .map(|_| (exam.id.clone(), active.assignment.seed))
+    unsettled_task(&attempt, exam).map(|_| (exam.id.clone(), active.assignment.seed))
 }
 
 pub(crate) fn active_assignment(page: &ActivityHandle) -> Option<ByIdentity<ActiveAssignment>> {
@@ -108,8 +105,7 @@ impl ActiveAssignment {
                     result.steps.extend(catalogue.incident(id).map(|_| step(INCIDENT_STEP)))
                 }
                 Item::Puzzle(id) => {
-                    let is_known = catalogue.puzzle(id).is_some()
-                        || crate::activity::puzzle::whiteboard::find_puzzle(id).is_some();
+                    let is_known = catalogue.puzzle(id).is_some() || find_puzzle(id).is_some();
                     result.steps.extend(is_known.then(|| step(PUZZLE_STEP)))
                 }
                 Item::Exam(id) => {

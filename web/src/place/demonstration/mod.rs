@@ -13,12 +13,15 @@ use super::teacher_tools::{Download, TeacherTools};
 use crate::activity::handle::ActivityHandle;
 use crate::activity::link::Link;
 use crate::activity::state::State;
-
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::say;
+use crate::browser::site::is_reload;
 use crate::browser::storage::Stores;
+use crate::session::links::draft_link;
+use crate::widgets::button::button;
+use gloo::utils::window;
 use yew::prelude::*;
 
 /// Opens the editor with the draft that has this key, or else with the playground's session.
@@ -46,14 +49,11 @@ fn close_editor(page: &ActivityHandle) {
 
 /// Opens the editor again after a reload, or for the link in an address with `draft`.
 pub(crate) fn restore_editor(page: &ActivityHandle) {
-    let Some(window) = web_sys::window() else { return };
     let is_asked =
-        window.location().search().is_ok_and(|it| it == "?draft" || it.starts_with("?draft&"));
-    if let Some(fragment) = window.location().hash().ok().filter(|_| is_asked) {
+        window().location().search().is_ok_and(|it| it == "?draft" || it.starts_with("?draft&"));
+    if let Some(fragment) = window().location().hash().ok().filter(|_| is_asked) {
         open_editor(page, Some(fragment.trim_start_matches('#')));
-    } else if crate::browser::site::is_reload()
-        && Stores::of_browser().tab.read(drafts::OPEN_KEY).is_some()
-    {
+    } else if is_reload() && Stores::of_browser().tab.read(drafts::OPEN_KEY).is_some() {
         page.send(PageEvent::EditDemonstration(true));
     }
 }
@@ -66,13 +66,8 @@ pub(crate) fn render_offer(page: &ActivityHandle) -> Html {
             <p class="hint">
                 { say("Your commands and clicks in the playground become steps to present, share or assign.") }
             </p>
-            <button
-                data-testid="demonstration-make"
-                aria-label={say("Make a demonstration")}
-                onclick={page.on_click(make_demonstration)}
-            >
-                { say("Make") }
-            </button>
+            { button("demonstration-make", say("Make")).label(say("Make a demonstration"))
+                .on_click(page.on_click(make_demonstration)) }
         </>
     }
 }
@@ -80,7 +75,7 @@ pub(crate) fn render_offer(page: &ActivityHandle) -> Html {
 /// The stored drafts, for the Teach page.
 pub(crate) fn render_drafts(page: &ActivityHandle) -> Html {
     let all = drafts::load_all(&Stores::of_browser());
-    let link = crate::session::links::draft_link();
+    let link = draft_link();
     let is_empty = all.is_empty() && link.is_none();
     let row = |(key, draft): (String, _)| {
         let title = drafts::title(&draft);
@@ -92,15 +87,10 @@ pub(crate) fn render_drafts(page: &ActivityHandle) -> Html {
         html! {
             <li key={key.clone()}>
                 <b>{ title }</b>
-                <button hidden={draft.problem().is_some()} data-testid="draft-present" onclick={present}>
-                    { say("Present") }
-                </button>
-                <button
-                    data-testid="demonstration-open"
-                    onclick={page.on_click(move |it| open_editor(it, Some(&key)))}
-                >
-                    { say("Edit") }
-                </button>
+                { button("draft-present", say("Present")).hidden(draft.problem().is_some())
+                    .on_click(present) }
+                { button("demonstration-open", say("Edit"))
+                    .on_click(page.on_click(move |it| open_editor(it, Some(&key)))) }
             </li>
         }
     };

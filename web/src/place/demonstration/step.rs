@@ -1,11 +1,13 @@
 //! One step in the editor: its title and commands and, while it is selected, its texts and view.
 
 use super::update::{Editor, EditorEvent, StepEdit};
+use crate::browser::dom::field_value;
 use crate::browser::language::{fill, say};
 use crate::views::{Tab, View as MainView};
+use crate::widgets::button::button;
 use crate::widgets::icons::{Icon, render_icon_button};
 use session_format::demonstration::{Question, Step, View};
-use web_sys::{HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 pub(super) struct StepView<'v> {
@@ -22,9 +24,7 @@ pub(super) fn render_field(
     event: impl Fn(String) -> EditorEvent + 'static,
 ) -> Html {
     let Field { label, placeholder, value, testid, is_one_line } = field;
-    let oninput = send.reform(move |input: InputEvent| {
-        event(input.target_unchecked_into::<HtmlTextAreaElement>().value())
-    });
+    let oninput = send.reform(move |input: InputEvent| event(field_value(&input)));
     let onkeydown = move |key: KeyboardEvent| {
         if is_one_line && key.key() == "Enter" && !key.is_composing() {
             key.prevent_default();
@@ -158,7 +158,7 @@ impl StepView<'_> {
             EditorEvent::Step(at, StepEdit::ShowsWhy(is_checked))
         });
         let on_view = self.send.reform(move |event: Event| {
-            let name = event.target_unchecked_into::<HtmlSelectElement>().value();
+            let name = field_value(&event);
             EditorEvent::Step(at, StepEdit::View(View::from_name(&name).unwrap_or_default()))
         });
         let views =
@@ -263,21 +263,11 @@ impl StepView<'_> {
                 <ul>{ for question.options.iter().enumerate().map(option) }</ul>
                 <p class="hint">{ say("Mark the right answer. The class sees the step's title with the question.") }</p>
                 <div class="verbs">
-                    <button
-                        class="link-like"
-                        hidden={question.options.len() >= Question::OPTIONS_MAX}
-                        data-testid="demonstration-option-add"
-                        onclick={self.on(StepEdit::AddOption)}
-                    >
-                        { say("Add an answer") }
-                    </button>
-                    <button
-                        class="link-like"
-                        data-testid="demonstration-question-remove"
-                        onclick={self.on(StepEdit::HasQuestion(false))}
-                    >
-                        { say("Remove the question") }
-                    </button>
+                    { button("demonstration-option-add", say("Add an answer")).class("link-like")
+                        .hidden(question.options.len() >= Question::OPTIONS_MAX)
+                        .on_click(self.on(StepEdit::AddOption)) }
+                    { button("demonstration-question-remove", say("Remove the question"))
+                        .class("link-like").on_click(self.on(StepEdit::HasQuestion(false))) }
                 </div>
             </div>
         }

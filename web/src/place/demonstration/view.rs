@@ -7,22 +7,25 @@ use crate::activity::handle::ActivityHandle;
 use crate::activity::learner::StorageRetention;
 use crate::activity::state::State;
 use crate::activity::workbench::page::PageEvent;
+use crate::browser::dom::field_value;
+use crate::browser::fetch::listen_on_window;
 use crate::browser::files::download;
 use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
 use crate::session::branches::Branches;
 use crate::session::links::{lesson_url, render_length_warning};
-use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::icons::{Icon, render_icon_button};
 use crate::widgets::link_field::LinkField;
 use crate::widgets::reveal::use_reveal;
+use crate::widgets::{ByIdentity, capture, keep, use_watch};
 use frame::session::SessionInput;
-use gloo::events::EventListener;
+use gloo::dialogs::confirm;
+use gloo::utils::window;
 use session_format::demonstration::{Draft, Problem};
 use session_format::{archive, lesson_link};
 use std::cell::RefCell;
 use std::rc::Rc;
-use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -74,19 +77,11 @@ fn EditorPane(props: &Props) -> Html {
             redraw.force_update();
         }
     });
-    use_effect_with(session.clone(), {
-        let send = send.clone();
-        move |_| send.emit(EditorEvent::Follow)
-    });
+    use_watch(session.clone(), send.clone(), move |_, send| send.emit(EditorEvent::Follow));
 
     // Another tab has changed the storage.
-    use_effect_with((), {
-        let send = send.clone();
-        move |()| {
-            let follow = move |_: &Event| send.emit(EditorEvent::Follow);
-            let listener = web_sys::window().map(|it| EventListener::new(&it, "storage", follow));
-            move || drop(listener)
-        }
+    use_watch((), send.clone(), move |(), send| {
+        keep(listen_on_window("etcdlab-store", move |_| send.emit(EditorEvent::Follow)))
     });
 
     let editor = cell.borrow().clone();
@@ -144,9 +139,8 @@ fn EditorPane(props: &Props) -> Html {
             </div>
             <p class="callout" role="status" hidden={editor.undo.is_none()}>
                 <span>{ say("The steps have changed. A deletion can change later pod names and leaders.") }</span>
-                <button data-testid="demonstration-undo" onclick={send.reform(|_| EditorEvent::Undo)}>
-                    { say("Undo") }
-                </button>
+                { button("demonstration-undo", say("Undo"))
+                    .on_click(send.reform(|_| EditorEvent::Undo)) }
             </p>
             { render_actions(page, draft, &fragment) }
         </>
@@ -163,9 +157,8 @@ fn render_notices(editor: &Editor, session: &SessionFacts, send: &Callback<Edito
         <>
             <p class="callout" hidden={!editor.is_detached} data-testid="demonstration-detached">
                 <span>{ say("This draft comes from another session, so new commands are not added to it.") }</span>
-                <button data-testid="demonstration-new" onclick={send.reform(|_| EditorEvent::OpenPresent)}>
-                    { say("Make one from this session") }
-                </button>
+                { button("demonstration-new", say("Make one from this session"))
+                    .on_click(send.reform(|_| EditorEvent::OpenPresent)) }
             </p>
             <p class="callout warn" hidden={session.can_record}>
                 { say("This cluster has no scene that a lesson could name. Start a scene, and work there.") }
@@ -194,12 +187,10 @@ fn render_drafts(
     others: &[(String, String)],
     send: &Callback<EditorEvent>,
 ) -> Html {
-    let onchange = send.reform(|event: Event| {
-        EditorEvent::Open(event.target_unchecked_into::<HtmlSelectElement>().value())
-    });
+    let onchange = send.reform(|event: Event| EditorEvent::Open(field_value(&event)));
     let delete = send.filter_reform(|_: MouseEvent| {
         let question = fill("Delete this draft from this browser? Its links keep working.", &[]);
-        web_sys::window()?.confirm_with_message(&question).ok()?.then_some(EditorEvent::DeleteDraft)
+        confirm(&question).then_some(EditorEvent::DeleteDraft)
     });
     html! {
         <div class="demonstration-drafts">
@@ -215,15 +206,9 @@ fn render_drafts(
                     <option value={key.clone()} selected=false>{ title }</option>
                 }) }
             </select>
-            <button
-                key="delete"
-                class="borderless"
-                hidden={editor.draft.steps.is_empty()}
-                data-testid="demonstration-discard"
-                onclick={move |click| _ = delete.emit(click)}
-            >
-                { say("Delete the draft") }
-            </button>
+            { button("demonstration-discard", say("Delete the draft")).key("delete")
+                .class("borderless").hidden(editor.draft.steps.is_empty())
+                .on_click(move |click| _ = delete.emit(click)) }
         </div>
     }
 }
@@ -242,11 +227,11 @@ fn describe_problem(problem: Problem) -> String {
 /// Opens its slides in a new tab.
 pub(crate) fn present_draft(page: &ActivityHandle, draft: &Draft) {
     let fragment = draft.to_files(&drafts::words()).ok().and_then(|it| lesson_link::encode(&it));
-    let Some((window, fragment)) = web_sys::window().zip(fragment) else {
+    let Some(fragment) = fragment else {
         return page.send(PageEvent::Notice(describe_length()));
     };
     let url = lesson_url(&format!("lesson={}&present", draft.id()), &fragment);
-    _ = window.open_with_url_and_target_and_features(&url, "_blank", "noopener");
+    _ = window().open_with_url_and_target_and_features(&url, "_blank", "noopener");
 }
 
 fn describe_length() -> String {
@@ -266,11 +251,7 @@ fn render_actions(
         Ok(_) => String::new(),
     };
 
-    let present = {
-        let page = page.clone();
-        let draft = draft.clone();
-        move |_| present_draft(&page, &draft)
-    };
+    let present = capture!([page, draft], move |_| present_draft(&page, &draft));
     let save = {
         let draft = draft.clone();
         let name = format!("{id}.zip");
@@ -297,26 +278,13 @@ fn render_actions(
                 { problem.clone() }
             </p>
             <div class="verbs">
-                <button
-                    class="primary"
-                    title={say("Opens in a new tab")}
-                    disabled={link.is_none()}
-                    data-testid="demonstration-present"
-                    onclick={present}
-                >
-                    { say("Present") }
-                </button>
-                <button
-                    hidden={!page.state().session.params.course.is_empty()}
-                    disabled={link.is_none()}
-                    data-testid="demonstration-assign"
-                    onclick={page.callback::<MouseEvent>(PageEvent::AssignDraft(id.clone()))}
-                >
-                    { say("Assign it") }
-                </button>
-                <button disabled={lesson.is_err()} data-testid="demonstration-save" onclick={save}>
-                    { say("Save as a lesson") }
-                </button>
+                { button("demonstration-present", say("Present")).class("primary")
+                    .title(say("Opens in a new tab")).disabled(link.is_none()).on_click(present) }
+                { button("demonstration-assign", say("Assign it"))
+                    .hidden(!page.state().session.params.course.is_empty()).disabled(link.is_none())
+                    .on_click(page.callback::<MouseEvent>(PageEvent::AssignDraft(id.clone()))) }
+                { button("demonstration-save", say("Save as a lesson")).disabled(lesson.is_err())
+                    .on_click(save) }
             </div>
         </div>
     }

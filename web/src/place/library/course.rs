@@ -2,6 +2,7 @@
 
 use crate::browser::fetch::call_boot;
 use crate::browser::language::say;
+use crate::widgets::button::button;
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
@@ -25,9 +26,8 @@ pub(crate) fn render_card() -> Html {
             <p>
                 { say("Drop a lesson folder or zip file on this page to check it, try it and share it.") }
             </p>
-            <button data-testid="course-button" onclick={|_| open_preview(&JsValue::UNDEFINED)}>
-                { say("Preview") }
-            </button>
+            { button("course-button", say("Preview"))
+                .on_click(|_| open_preview(&JsValue::UNDEFINED)) }
         </li>
     }
 }

@@ -3,7 +3,6 @@
 use super::window::render_open_button;
 use super::{NextAction, advance_presentation, next_presenter_action, set_presenting};
 use crate::activity::handle::ActivityHandle;
-use crate::activity::handle::render_button;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::view::format_step_position;
 use crate::activity::screen::Page;
@@ -13,8 +12,11 @@ use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::browser::dom::element_by_selector;
 use crate::browser::language::say;
+use crate::widgets::button::button;
+use crate::widgets::keep;
 use gloo::events::EventListener;
 use gloo::timers::callback::Interval;
+use gloo::utils::document_element;
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -54,24 +56,21 @@ pub(crate) fn render_present_bar(page: &ActivityHandle, state: &State) -> Html {
             <div class="slide-controls">
                 if has_left_script {
                     <span role="status" data-testid="lesson-off-script">
-                        { render_button(page, say("Return to the script"), "", "lesson-script", resume) }
+                        { button("lesson-script", say("Return to the script"))
+                            .on_click(page.on_click(resume)) }
                     </span>
                 }
                 if is_slide && (has_board || state.session.is_explaining()) {
-                    { render_button(page, say("Exit"), "", "present-exit", |it| set_presenting(it, false)) }
+                    { button("present-exit", say("Exit"))
+                        .on_click(page.on_click(|it| set_presenting(it, false))) }
                 } else if is_slide {
                     { render_open_button(page) }
                 }
                 if has_panes {
-                    <button
-                        class="primary present-next"
-                        disabled={next_presenter_action(state) == NextAction::Wait}
-                        title={say("Next (\u{2192})")}
-                        data-testid="present-next"
-                        onclick={page.on_click(advance_presentation)}
-                    >
-                        { say("Next") }
-                    </button>
+                    { button("present-next", say("Next")).class("primary present-next")
+                        .title(say("Next (\u{2192})"))
+                        .disabled(next_presenter_action(state) == NextAction::Wait)
+                        .on_click(page.on_click(advance_presentation)) }
                 }
             </div>
             // The picture has gone back in time.
@@ -90,15 +89,12 @@ struct Props {
 #[component]
 fn Listener(props: &Props) -> Html {
     let page = props.page.clone();
-    use_effect_with((), move |()| {
-        let listeners = listen(page);
-        move || drop(listeners)
-    });
+    use_effect_with((), move |()| keep(listen(page)));
     Html::default()
 }
 
 fn listen(page: ActivityHandle) -> Option<[EventListener; 5]> {
-    let root = web_sys::window()?.document()?.document_element()?;
+    let root = document_element();
     let timer = Rc::new(Cell::new(None::<Interval>));
     let reveal_on = |name: &'static str, is_wanted: fn(&web_sys::Event) -> bool| {
         let own = root.clone();

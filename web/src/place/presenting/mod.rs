@@ -25,6 +25,7 @@ use crate::widgets::player::Command;
 use draw::library::Category;
 use frame::{Action, StepTarget};
 use gloo::events::EventListener;
+use gloo::utils::window;
 
 /// The effect of the "next" key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,7 +53,6 @@ const PRESENTING_KEY: &str = "etcd-lab.presenting";
 
 /// Returns to presenter mode after a reload, and prepares for the next one.
 pub(crate) fn restore_presentation(page: &ActivityHandle) {
-    let Some(window) = web_sys::window() else { return };
     let storage = Stores::of_browser().tab;
     if storage.read(PRESENTING_KEY).is_some() && is_reload() {
         page.send(PageEvent::Present(true));
@@ -60,7 +60,7 @@ pub(crate) fn restore_presentation(page: &ActivityHandle) {
     }
     storage.remove(PRESENTING_KEY);
     let page = page.clone();
-    EventListener::new(&window, "pagehide", move |_| {
+    EventListener::new(&window(), "pagehide", move |_| {
         if page.state().page.is_presenting {
             storage.write(PRESENTING_KEY, "1");
         }

@@ -16,11 +16,13 @@ use crate::browser::language;
 use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
 use crate::session::replay::ReplayEvent;
-use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::player::Command;
+use crate::widgets::{ByIdentity, keep, use_watch};
 use draw::library::Category;
 use frame::{Lesson, Question};
 use gloo::events::{EventListener, EventListenerOptions};
+use gloo::utils::window;
 use js_sys::{Function, Reflect};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -43,15 +45,9 @@ pub(crate) struct Props {
 }
 
 pub(crate) fn render_open_button(page: &ActivityHandle) -> Html {
-    html! {
-        <button
-            title={say("Show notes, the solution and the next step in a second window")}
-            data-testid="presenter-button"
-            onclick={page.on_click(open_window)}
-        >
-            { say("Presenter window") }
-        </button>
-    }
+    button("presenter-button", say("Presenter window"))
+        .title(say("Show notes, the solution and the next step in a second window"))
+        .on_click(page.on_click(open_window))
 }
 
 fn open_window(page: &ActivityHandle) {
@@ -90,7 +86,7 @@ fn close_later(window: &Window) -> Option<()> {
 
 /// Opens the pop-up and gives it the page's style sheets.
 fn create_window() -> Option<Window> {
-    let main = web_sys::window()?;
+    let main = window();
     let window =
         main.open_with_url_and_target_and_features("", WINDOW_NAME, WINDOW_FEATURES).ok()??;
     let document = window.document()?;
@@ -147,7 +143,7 @@ fn listen(page: &ActivityHandle, window: &Window) -> Option<[EventListener; 4]> 
         closed.send(PageEvent::PresenterWindow(None))
     });
     let window = window.clone();
-    let leave = EventListener::new(&*web_sys::window()?, "pagehide", move |_| {
+    let leave = EventListener::new(&gloo::utils::window(), "pagehide", move |_| {
         if close_later(&window).is_none() {
             let _ = window.close();
         }
@@ -164,12 +160,8 @@ pub(crate) fn render(page: ActivityHandle, state: &State) -> Html {
 #[component]
 pub(crate) fn PresenterWindow(props: &Props) -> Html {
     let window = props.window.clone();
-    use_effect_with(window.clone(), {
-        let page = props.page.clone();
-        move |window| {
-            let listeners = window.as_ref().and_then(|window| listen(&page, window));
-            move || drop(listeners)
-        }
+    use_watch(window.clone(), props.page.clone(), move |window, page| {
+        keep(window.as_ref().and_then(|window| listen(&page, window)))
     });
     let body = window.and_then(|window| window.document()?.body());
     html! {
@@ -264,19 +256,15 @@ fn render_step(page: &ActivityHandle, lesson: &Lesson, at: usize) -> Html {
     };
     let notes = [&step.text, &step.notes, &step.after];
     let upcoming = match lesson.steps.get(at + 1) {
-        Some(next) => {
-            html! {
-                <div>
-                    <h3 {lang}>{ &next.title }</h3>
-                    { render_blocks(page, lang, &next.text) }
-                </div>
-            }
-        }
-        None => {
-            html! {
-                <div><h3>{ say(if lesson.quiz.is_empty() { "Summary" } else { "Quiz" }) }</h3></div>
-            }
-        }
+        Some(next) => html! {
+            <div>
+                <h3 {lang}>{ &next.title }</h3>
+                { render_blocks(page, lang, &next.text) }
+            </div>
+        },
+        None => html! {
+            <div><h3>{ say(if lesson.quiz.is_empty() { "Summary" } else { "Quiz" }) }</h3></div>
+        },
     };
     html! {
         <div key={format!("{}/{}", lesson.id, step.id)} class="presenter-columns">

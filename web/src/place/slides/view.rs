@@ -2,17 +2,18 @@
 
 use super::Props;
 use crate::activity::handle::ActivityHandle;
-use crate::activity::lesson::Phase;
-use crate::activity::lesson::Run;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::view::{format_step_position, print_page};
+use crate::activity::lesson::{Phase, Run};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::{PageEvent, PageState};
 use crate::browser::fetch::{call_boot, fetch};
 use crate::browser::language::{fill, say};
 use crate::place::presenting::{NextAction, advance_presentation, next_presenter_action};
+use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
+use crate::widgets::{capture, use_watch};
 use frame::Lesson;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -110,10 +111,11 @@ impl Recorder {
 
         self.wait(SETTLE).await?;
         let captured = Rc::new(RefCell::new(None));
-        fetch("capturePicture", None, {
-            let captured = Rc::clone(&captured);
-            move |result| drop(captured.replace(Some(result)))
-        });
+        fetch(
+            "capturePicture",
+            None,
+            capture!([captured], move |result| drop(captured.replace(Some(result)))),
+        );
         loop {
             self.wait(POLL).await?;
             if let Some(result) = captured.take() {
@@ -151,24 +153,20 @@ fn Slides(Props { page }: &Props) -> Html {
     let count = lesson.steps.len();
     let slides = use_state(Vec::<Slide>::new);
     let outcome = use_state(|| None::<Result<(), String>>);
-    use_effect_with((), {
-        let page = page.clone();
-        let slides = slides.setter();
-        let outcome = outcome.setter();
-        move |()| {
-            let recorder = Rc::new(Recorder::start(page));
-            let running = Rc::clone(&recorder);
-            spawn_local(async move {
-                let mut recorded = Vec::new();
-                let add = |slide| {
-                    recorded.push(slide);
-                    slides.set(recorded.clone());
-                };
-                outcome.set(Some(running.record(count, add).await));
-                running.stop();
-            });
-            move || recorder.stop()
-        }
+    let own = (page.clone(), slides.setter(), outcome.setter());
+    use_watch((), own, move |(), (page, slides, outcome)| {
+        let recorder = Rc::new(Recorder::start(page));
+        let running = Rc::clone(&recorder);
+        spawn_local(async move {
+            let mut recorded = Vec::new();
+            let add = |slide| {
+                recorded.push(slide);
+                slides.set(recorded.clone());
+            };
+            outcome.set(Some(running.record(count, add).await));
+            running.stop();
+        });
+        move || recorder.stop()
     });
 
     let reached = slides.last().map_or(0, |it| it.step_index);
@@ -196,14 +194,8 @@ fn Slides(Props { page }: &Props) -> Html {
                     value={(reached + usize::from(is_done)).to_string()}
                     aria-hidden="true"
                 />
-                <button
-                    class="primary"
-                    disabled={!is_done}
-                    data-testid="slides-print"
-                    onclick={|_| print_page()}
-                >
-                    { say("Print") }
-                </button>
+                { button("slides-print", say("Print")).class("primary").disabled(!is_done)
+                    .on_click(|_| print_page()) }
             </Modal>
             <div class="slide-pages" aria-hidden="true">{ for slides.iter().enumerate().map(sheet) }</div>
         </div>

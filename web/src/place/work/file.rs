@@ -6,13 +6,12 @@ use crate::activity::learner::work::{self, Item, Kind};
 use crate::activity::learner::{Learner, LearnerEvent, StorageRetention};
 use crate::activity::workbench::library::Library;
 use crate::activity::workbench::page::PageEvent;
-use crate::browser::fetch::{fetch, read_chosen_file};
+use crate::browser::fetch::{read_chosen_file, with_uploads};
 use crate::browser::files::download;
 use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
 use crate::session::stored;
-use js_sys::{Reflect, Uint8Array};
-use wasm_bindgen::JsCast;
+use crate::widgets::button::button;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -72,9 +71,8 @@ pub(crate) fn ProgressFile(props: &Props) -> Html {
                 { words }
             </p>
             <div class="verbs">
-                <button disabled={is_empty} data-testid="progress-save" onclick={save_all}>
-                    { say("Save progress") }
-                </button>
+                { button("progress-save", say("Save progress")).disabled(is_empty)
+                    .on_click(save_all) }
                 <label class="file">
                     { say("Load progress") }
                     <input type="file" accept=".txt,text/plain" data-testid="progress-load" onchange={load} />
@@ -117,10 +115,5 @@ pub(super) fn save(items: Vec<Item>, is_alone: bool, includes_uploads: &NodeRef)
     if includes_uploads.cast::<HtmlInputElement>().is_none_or(|it| !it.checked()) {
         return write(None);
     }
-    fetch("loadUploads", Some(&texts), move |uploads| {
-        write(Some(&|key| {
-            let content = Reflect::get(uploads.as_ref().ok()?, &key.into()).ok()?;
-            Some(content.dyn_into::<Uint8Array>().ok()?.to_vec().into())
-        }))
-    });
+    with_uploads(&texts, move |lookup| write(Some(lookup)));
 }

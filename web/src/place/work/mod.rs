@@ -3,24 +3,29 @@
 pub(crate) mod file;
 
 use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::learner::LearnerEvent;
 use crate::activity::learner::work::{self, Item, Kind, NAME_CHARS_MAX};
-use crate::activity::learner::{Learner, LearnerEvent};
 use crate::activity::lesson::exam::view::sheet::ResultSheet;
 use crate::activity::lesson::localised_card_text;
 use crate::activity::link::Link;
 use crate::activity::state::State;
 use crate::activity::workbench::library::{self, Library};
 use crate::activity::workbench::page::{Dialog, PageState};
-use crate::browser::language::{current_code, fill, say, translate};
+use crate::browser::dom::object;
+use crate::browser::language::{current_code, fill, fill_plural, say, translate};
 use crate::browser::storage::Stores;
 use crate::place::demonstration::{drafts, open_editor};
+use crate::place::library::view::LearnerProps;
 use crate::place::library::view::cards::scene_text;
 use crate::session::params::{Params, WHITEBOARD};
 use crate::session::section::Section;
-use crate::widgets::menu::{render_item, render_menu};
+use crate::widgets::button::button;
+use crate::widgets::menu::render_menu;
 use crate::widgets::modal::Modal;
+use crate::widgets::{callback, capture, keep, use_watch};
 use draw::wording::format_bytes;
 use file::ProgressFile;
+use gloo::dialogs::confirm;
 use practice::Reference;
 use session_format::demonstration::Draft;
 use std::rc::Rc;
@@ -61,16 +66,8 @@ pub(crate) fn render_dialogs(page: &ActivityHandle, state: &State) -> Html {
     }
 }
 
-#[derive(Properties, PartialEq)]
-struct Props {
-    page: ActivityHandle,
-    learner: Rc<Learner>,
-    library: Rc<Library>,
-}
-
 #[component]
-fn List(props: &Props) -> Html {
-    let Props { page, learner, library } = props;
+fn List(LearnerProps { page, learner, library }: &LearnerProps) -> Html {
     let includes_uploads = use_node_ref();
     let items = use_memo(learner.revision, |_| {
         Vec::from_iter(work::list(&Stores::of_browser()).into_iter().map(Rc::new))
@@ -116,70 +113,47 @@ fn Row(props: &RowProps) -> Html {
     let RowProps { page, item, kind, usual, includes_uploads } = props;
     let is_renaming = use_state_eq(|| false);
     let field = use_node_ref();
-    use_effect_with(*is_renaming, {
-        let field = field.clone();
-        move |_| {
-            // The menu first takes the focus back to its button.
-            let focus =
-                move || _ = field.cast::<HtmlInputElement>().map(|it| (it.focus(), it.select()));
-            let timer = gloo::timers::callback::Timeout::new(0, focus);
-            move || drop(timer)
-        }
+    use_watch(*is_renaming, field.clone(), move |_, field| {
+        // The menu first takes the focus back to its button.
+        let focus =
+            move || _ = field.cast::<HtmlInputElement>().map(|it| (it.focus(), it.select()));
+        keep(gloo::timers::callback::Timeout::new(0, focus))
     });
     let name = item.name.clone().unwrap_or_else(|| usual.clone());
 
-    let rename = {
-        let page = page.clone();
-        let key = item.name_key().unwrap_or_default();
-        let is_renaming = is_renaming.setter();
-        let field = field.clone();
-        let usual = usual.clone();
-        Callback::from(move |()| {
-            if let Some(name) = field.cast::<HtmlInputElement>().map(|it| it.value()) {
-                page.send(LearnerEvent::Rename(
-                    key.clone(),
-                    if name == usual { String::new() } else { name },
-                ));
-            }
-            is_renaming.set(false);
-        })
-    };
-    let onkeydown = {
-        let rename = rename.clone();
-        let old = name.clone();
-        move |event: KeyboardEvent| {
-            if matches!(&*event.key(), "Enter" | "Escape") && !event.is_composing() {
-                event.prevent_default();
-                if event.key() == "Escape" {
-                    event.target_unchecked_into::<HtmlInputElement>().set_value(&old);
-                }
-                rename.emit(());
-            }
+    let key = item.name_key().unwrap_or_default();
+    let rename = callback!([page, is_renaming, field, usual], move |()| {
+        if let Some(name) = field.cast::<HtmlInputElement>().map(|it| it.value()) {
+            let name = if name == usual { String::new() } else { name };
+            page.send(LearnerEvent::Rename(key.clone(), name));
         }
-    };
-    let download = {
-        let item = Item::clone(item);
-        let checkbox = includes_uploads.clone();
-        Callback::from(move |_| file::save(vec![item.clone()], true, &checkbox))
-    };
-    let delete = {
-        let item = Rc::clone(item);
-        let question =
-            fill("Delete \u{2018}{0}\u{2019} from this browser? This cannot be undone.", &[&name]);
-        page.on_click(move |page| {
-            if web_sys::window()
-                .is_some_and(|it| it.confirm_with_message(&question).unwrap_or(false))
-            {
-                page.send(LearnerEvent::Delete(Rc::clone(&item)));
+        is_renaming.set(false);
+    });
+    let onkeydown = capture!([rename, old = name], move |event: KeyboardEvent| {
+        if matches!(&*event.key(), "Enter" | "Escape") && !event.is_composing() {
+            event.prevent_default();
+            if event.key() == "Escape" {
+                event.target_unchecked_into::<HtmlInputElement>().set_value(&old);
             }
-        })
-    };
+            rename.emit(());
+        }
+    });
+    let download = capture!([item, includes_uploads], move |_| {
+        file::save(vec![Item::clone(&item)], true, &includes_uploads)
+    });
+    let question =
+        fill("Delete \u{2018}{0}\u{2019} from this browser? This cannot be undone.", &[&name]);
+    let delete = capture!([page, item], move |_| {
+        if confirm(&question) {
+            page.send(LearnerEvent::Delete(Rc::clone(&item)));
+        }
+    });
     let begin_renaming = is_renaming.setter();
     let actions = html! {
         <>
-            { render_item("work-rename", say("Rename"), Callback::from(move |_| begin_renaming.set(true))) }
-            { render_item("work-download", say("Download"), download) }
-            { render_item("work-delete", say("Delete"), delete) }
+            { button("work-rename", say("Rename")).on_click(move |_| begin_renaming.set(true)) }
+            { button("work-download", say("Download")).on_click(download) }
+            { button("work-delete", say("Delete")).on_click(delete) }
         </>
     };
 
@@ -211,9 +185,8 @@ fn Row(props: &RowProps) -> Html {
                 <code translate="no">{ last_command }</code>
             </div>
             if item.kind != Kind::History {
-                <button data-testid="stored-resume" onclick={page.on_click(move |page| open(page, &opened))}>
-                    { say("Open") }
-                </button>
+                { button("stored-resume", say("Open"))
+                    .on_click(page.on_click(move |page| open(page, &opened))) }
             }
             { render_menu("work-more", say("More"), fill("More for {0}", &[&name]).into(), actions) }
         </li>
@@ -308,7 +281,7 @@ fn describe_session(params: &Params, library: &Library) -> (AttrValue, String) {
                 .index()
                 .and_then(|it| it.scenes.iter().find(|it| Some(&it.name) == name.as_ref()));
             let members = u64::from(params.options.members);
-            let size = fill(draw::plural(members, "{0} member", "{0} members"), &[&members]);
+            let size = fill_plural(members, "{0} member", "{0} members");
             let cluster =
                 name.unwrap_or_else(|| format!("etcd {}, {size}", params.options.profile));
             (say("Playground"), cluster, scene.and_then(scene_text).map(|it| it.title.clone()))
@@ -318,9 +291,6 @@ fn describe_session(params: &Params, library: &Library) -> (AttrValue, String) {
 }
 
 fn format_date(time_ms: u64) -> String {
-    let format = js_sys::Object::new();
-    for (name, style) in [("dateStyle", "medium"), ("timeStyle", "short")] {
-        let _ = js_sys::Reflect::set(&format, &name.into(), &style.into());
-    }
+    let format = object! { dateStyle: "medium", timeStyle: "short" };
     js_sys::Date::new(&(time_ms as f64).into()).to_locale_string(&current_code(), &format).into()
 }

@@ -4,11 +4,14 @@ use super::tip::render_tips;
 use crate::browser::files::copy_or_select;
 use crate::browser::language::{fill, say};
 use crate::session::why_button::render_why_button;
-use crate::terminal::console::CLIENT_WARNING;
-use crate::terminal::console::{Block, Kind, Piece, binary, has_failed, status_items};
+use crate::terminal::console::{
+    Block, CLIENT_WARNING, Kind, Piece, binary, has_failed, status_items,
+};
 use crate::terminal::{TerminalHandle, TerminalRequest};
+use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, Selection, use_extras};
 use crate::widgets::size::SizeObserver;
+use crate::widgets::{capture, keep, use_watch};
 use editor::table;
 use std::rc::Rc;
 use web_sys::Element;
@@ -57,21 +60,14 @@ pub(crate) fn BlockView(props: &Props) -> Html {
     let is_wide = use_state_eq(|| false);
     let is_turned = use_state(|| false);
     let extras = use_extras();
-    use_effect_with((block.output.bytes, output), {
-        let pre = pre.clone();
-        let is_wide = is_wide.setter();
-        move |(_, table)| {
-            let observer = table
-                .map(|_| SizeObserver::new(&[&pre.clone()], move || measure_table(&pre, &is_wide)));
-            move || drop(observer)
-        }
+    let watched = (block.output.bytes, output);
+    use_watch(watched, (pre.clone(), is_wide.setter()), move |(_, table), (pre, is_wide)| {
+        let measure = capture!([pre], move || measure_table(&pre, &is_wide));
+        keep(table.map(|_| SizeObserver::new(&[&pre], measure)))
     });
     let text = if *is_wide && output.is_some() { block.output.stdout() } else { String::new() };
     let table = table::parse(&text).filter(|it| it.rows.len() <= TURNED_ROWS_MAX);
-    let turn = {
-        let is_turned = is_turned.clone();
-        move |_| is_turned.set(!*is_turned)
-    };
+    let turn = capture!([is_turned], move |_| is_turned.set(!*is_turned));
     html! {
         <li {class} data-code={code}>
             { render_command(block, props.is_queued) }
@@ -107,9 +103,8 @@ pub(crate) fn BlockView(props: &Props) -> Html {
             </pre>
             if let Some(table) = table {
                 if *is_turned { { render_turned_table(&table) } }
-                <button class="link-like" data-testid="turn-table" onclick={turn}>
-                    { say(if *is_turned { "Show as printed" } else { "Show all columns" }) }
-                </button>
+                { button("turn-table", say(if *is_turned { "Show as printed" } else { "Show all columns" }))
+                    .class("link-like").on_click(turn) }
             }
             { render_status(props, &extras) }
             { render_tips(&props.terminal, if props.shows_tips { &block.tips } else { &[] }, props.is_newest) }
@@ -320,16 +315,10 @@ pub(super) fn question_about(block: &Block) -> Option<Question> {
 
 fn render_copy_button(props: &Props, pre: NodeRef) -> Html {
     let lines = props.block.output.line_count();
-    html! {
-        <button
-            class="link-like"
-            data-testid="copy-output"
-            hidden={lines < COPY_LINES}
-            onclick={copy_callback(props, pre)}
-        >
-            { fill("Copy all {0} lines", &[&lines]) }
-        </button>
-    }
+    button("copy-output", fill("Copy all {0} lines", &[&lines]))
+        .class("link-like")
+        .hidden(lines < COPY_LINES)
+        .on_click(copy_callback(props, pre))
 }
 
 fn copy_callback(props: &Props, pre: NodeRef) -> Callback<MouseEvent> {

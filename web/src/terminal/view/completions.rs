@@ -2,6 +2,7 @@
 
 use crate::browser::language::{fill, say, translate_or_english};
 use crate::terminal::completion::TabCompletion;
+use crate::widgets::{callback, use_watch};
 use draw::texts;
 use frame::Candidate;
 use web_sys::HtmlElement;
@@ -18,10 +19,7 @@ pub(crate) fn Completions(props: &Props) -> Html {
     let list = use_node_ref();
     let listed = props.tab.candidate_list();
     let chosen = listed.and_then(|listed| listed.chosen);
-    use_effect_with(chosen, {
-        let list = list.clone();
-        move |_| scroll_to_selected(&list)
-    });
+    use_watch(chosen, list.clone(), move |_, list| scroll_to_selected(&list));
     let completion = listed.map(|listed| &listed.completion);
     let hint = match &props.tab {
         TabCompletion::Ambiguous { completion, .. } => {
@@ -61,10 +59,7 @@ pub(crate) fn Completions(props: &Props) -> Html {
 }
 
 fn render_option(props: &Props, index: usize, candidate: &Candidate, chosen: bool) -> Html {
-    let onclick = {
-        let pick = props.pick.clone();
-        Callback::from(move |_: MouseEvent| pick.emit(index))
-    };
+    let onclick = callback!([pick = props.pick], move |_: MouseEvent| pick.emit(index));
     let (about, lang) = translate_or_english(&candidate.about);
     html! {
         <li

@@ -10,15 +10,16 @@ pub(crate) mod upload;
 pub(crate) mod words;
 
 use super::{TerminalHandle, TerminalRequest};
+use crate::browser::dom::field_value;
 use crate::browser::language::{fill, say};
 use crate::session::handle::Request;
+use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, render_extra};
-use crate::widgets::menu::{self, render_item, render_menu};
-use crate::widgets::render_if;
+use crate::widgets::menu::render_menu;
+use crate::widgets::{capture, render_if, use_watch};
 use draw::texts;
 use pane::Pane;
 use std::rc::Rc;
-use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 /// The pixels that can be added to the size of the font.
@@ -65,12 +66,9 @@ pub(crate) fn ConsolePane(props: &Props) -> Html {
     let is_paging = props.pager.is_some() || props.is_editing;
     // A hidden field cannot take the focus, so it has to wait for this render.
     let was_paging = use_mut_ref(|| false);
-    use_effect_with(is_paging, {
-        let terminal = props.terminal.clone();
-        move |is_paging| {
-            if was_paging.replace(*is_paging) && !is_paging {
-                terminal.request(TerminalRequest::Focus);
-            }
+    use_watch(is_paging, props.terminal.clone(), move |is_paging, terminal| {
+        if was_paging.replace(*is_paging) && !is_paging {
+            terminal.request(TerminalRequest::Focus);
         }
     });
     html! {
@@ -128,13 +126,10 @@ fn render_tools_menu(props: &Props) -> Html {
             </button>
         }
     };
-    let onchange = {
-        let terminal = terminal.clone();
-        move |event: Event| {
-            let size = event.target_unchecked_into::<HtmlSelectElement>().value().parse();
-            terminal.request(TerminalRequest::TextSize(size.unwrap_or(0)));
-        }
-    };
+    let onchange = capture!([terminal], move |event: Event| {
+        let size = field_value(&event).parse();
+        terminal.request(TerminalRequest::TextSize(size.unwrap_or(0)));
+    });
     let option = |(size, name): (u8, &'static str)| {
         html! { <option value={size.to_string()} selected={size == props.text_size}>{ say(name) }</option> }
     };
@@ -142,19 +137,23 @@ fn render_tools_menu(props: &Props) -> Html {
     let active = props.panes.iter().find(|it| it.is_active);
     let question = active.and_then(|it| block::question_about(it.console.blocks.last()?));
     let why = question.map(|it| terminal.session().callback(Request::Why(it)));
-    let why = why.map(|it| render_item("console-why", say("Explain the last command"), it));
+    let why = why.map(|it| button("console-why", say("Explain the last command")).on_click(it));
     let is_maximised = props.is_maximised == Some(true);
     let maximise = terminal.callback(TerminalRequest::Maximise(!is_maximised));
+    let toggle_tips = terminal.callback(TerminalRequest::Tips(!props.shows_tips));
+    let completion_title = say(if props.completion_forbidden {
+        "Completion is disabled by this page's URL"
+    } else {
+        "Complete with Tab, and suggest commands from the history"
+    });
 
     let items = html! {
         <>
             <div class="menu-group">
                 <>{ for other_hosts.map(|it| render_host(props, it)) }</>
-                { render_item(
-                    "console-more",
-                    fill("New terminal on {0}", &[&props.host.split(':').next().unwrap_or_default()]).into(),
-                    terminal.session().callback(Request::OpenTerminal(props.new_host.clone())),
-                ) }
+                { button("console-more",
+                    fill("New terminal on {0}", &[&props.host.split(':').next().unwrap_or_default()]))
+                    .on_click(terminal.session().callback(Request::OpenTerminal(props.new_host.clone()))) }
                 { render_if(props.panes.len() == 1, || {
                     item(say("Second pane"), "", "console-second-pane", TerminalRequest::Split)
                 }) }
@@ -165,36 +164,26 @@ fn render_tools_menu(props: &Props) -> Html {
                 { item(say("Search the output"), "Ctrl-Shift-F", "console-search", TerminalRequest::Search) }
                 { item(say("Clear"), "Ctrl-L", "console-clear", TerminalRequest::Clear) }
                 { render_if(props.is_maximised.is_some(), || {
-                    menu::render_switch("maximise-terminal", say("Hide the diagram"), is_maximised, maximise)
+                    button("maximise-terminal", say("Hide the diagram")).pressed(is_maximised)
+                        .on_click(maximise)
                 }) }
             </div>
             <div class="menu-group">
-                { render_switch(
-                    props,
-                    "switch-completion",
-                    SwitchView {
-                        name: say("Completion"),
-                        title: say(if props.completion_forbidden {
-                            "Completion is disabled by this page's URL"
-                        } else {
-                            "Complete with Tab, and suggest commands from the history"
-                        }),
-                        on: props.completion_enabled,
-                        disabled: props.completion_forbidden,
-                    },
-                    TerminalRequest::Completion,
-                ) }
-                { render_switch(
-                    props,
-                    "switch-teacher",
-                    SwitchView {
-                        name: say("Tips"),
-                        title: say("Explain common mistakes below the command"),
-                        on: props.shows_tips,
-                        disabled: false,
-                    },
-                    TerminalRequest::Tips,
-                ) }
+                <label class="switch" title={completion_title}>
+                    { say("Completion") }
+                    <input
+                        type="checkbox"
+                        data-testid="switch-completion"
+                        checked={props.completion_enabled}
+                        disabled={props.completion_forbidden}
+                        onchange={terminal.callback(TerminalRequest::Completion(!props.completion_enabled))}
+                    />
+                </label>
+                <label class="switch" title={say("Explain common mistakes below the command")}>
+                    { say("Tips") }
+                    <input type="checkbox" data-testid="switch-teacher" checked={props.shows_tips}
+                        onchange={toggle_tips} />
+                </label>
                 <label>
                     { say("Text size") }
                     <select data-testid="console-text-size" {onchange}>{ for TEXT_SIZES.map(option) }</select>
@@ -212,16 +201,9 @@ fn render_suggestions(props: &Props) -> Html {
             hidden={props.suggestions.is_empty() || props.pager.is_some() || props.is_editing || props.panes.len() > 1}
         >
             <span>{ say("Try") }</span>
-            { for props.suggestions.iter().map(|command| html! {
-                <button
-                    key={command.clone()}
-                    data-testid="try-command"
-                    translate="no"
-                    onclick={props.terminal.session().callback(Request::Insert(command.clone()))}
-                >
-                    { command }
-                </button>
-            }) }
+            { for props.suggestions.iter().map(|command| button("try-command", command)
+                .key(command.clone()).with("translate", "no")
+                .on_click(props.terminal.session().callback(Request::Insert(command.clone())))) }
         </div>
     }
 }
@@ -256,43 +238,13 @@ fn render_tabs(props: &Props) -> Html {
 }
 
 fn render_host(props: &Props, (host, is_unread): &(Rc<str>, bool)) -> Html {
-    html! {
-        <button
-            key={host.to_string()}
-            class="borderless"
-            aria-pressed={(*host == props.host).to_string()}
-            data-testid="console-host"
-            data-host={host.to_string()}
-            data-unread={is_unread.to_string()}
-            title={is_unread.then(|| say("New output"))}
-            translate="no"
-            onclick={props.terminal.session().callback(Request::OpenTerminal(host.to_string()))}
-        >
-            { &**host }
-        </button>
-    }
-}
-
-/// The label, tooltip and state of a settings switch.
-struct SwitchView {
-    name: AttrValue,
-    title: AttrValue,
-    on: bool,
-    disabled: bool,
-}
-
-fn render_switch(
-    props: &Props,
-    testid: &'static str,
-    view: SwitchView,
-    change: fn(bool) -> TerminalRequest,
-) -> Html {
-    let SwitchView { name, title, on, disabled } = view;
-    let onchange = props.terminal.callback(change(!on));
-    html! {
-        <label class="switch" {title}>
-            { name }
-            <input type="checkbox" data-testid={testid} checked={on} {disabled} {onchange} />
-        </label>
-    }
+    button("console-host", &**host)
+        .key(host.to_string())
+        .class("borderless")
+        .title(is_unread.then(|| say("New output")))
+        .pressed(*host == props.host)
+        .with("data-host", host.to_string())
+        .with("data-unread", is_unread.to_string())
+        .with("translate", "no")
+        .on_click(props.terminal.session().callback(Request::OpenTerminal(host.to_string())))
 }

@@ -2,12 +2,14 @@
 //!
 //! Only the rows in sight are in the document. An empty element gives the scroll bar its length.
 
+use crate::browser::dom::field_value;
 use crate::browser::language::{fill, say};
 use crate::terminal::{TerminalHandle, TerminalRequest};
-use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::cells::render_cells;
 use crate::widgets::icons::{Icon, render_icon_button};
 use crate::widgets::size::use_size;
+use crate::widgets::{ByIdentity, capture, use_watch};
 use editor::{Pager, PagerEffect, PagerOptions};
 use frame::PagedText;
 use wasm_bindgen::JsCast;
@@ -69,10 +71,7 @@ pub(crate) fn PagerView(props: &Props) -> Html {
     });
 
     let number = pager.borrow().match_count().ok();
-    use_effect_with(number, {
-        let screen = screen.clone();
-        move |_| _ = scroll_to_match(&screen)
-    });
+    use_watch(number, screen.clone(), move |_, screen| _ = scroll_to_match(&screen));
 
     let go_to_match = |is_backward| {
         let pager = pager.clone();
@@ -82,28 +81,16 @@ pub(crate) fn PagerView(props: &Props) -> Html {
             redraw.force_update();
         })
     };
-    let onscroll = {
-        let pager = pager.clone();
-        let screen = screen.clone();
-        let ruler = ruler.clone();
-        let redraw = redraw.clone();
-        move |_| {
-            if let Some((screen, (_, row))) = screen.cast::<HtmlElement>().zip(cell_size(&ruler)) {
-                pager
-                    .borrow_mut()
-                    .scroll_to((f64::from(screen.scroll_top()) / row).round() as usize);
-                redraw.force_update();
-            }
-        }
-    };
-    let oninput = {
-        let pager = pager.clone();
-        let redraw = redraw.clone();
-        move |event: InputEvent| {
-            pager.borrow_mut().search(&event.target_unchecked_into::<HtmlInputElement>().value());
+    let onscroll = capture!([pager, screen, ruler, redraw], move |_| {
+        if let Some((screen, (_, row))) = screen.cast::<HtmlElement>().zip(cell_size(&ruler)) {
+            pager.borrow_mut().scroll_to((f64::from(screen.scroll_top()) / row).round() as usize);
             redraw.force_update();
         }
-    };
+    });
+    let oninput = capture!([pager, redraw], move |event: InputEvent| {
+        pager.borrow_mut().search(&field_value(&event));
+        redraw.force_update();
+    });
     let onkeydown = {
         let pager = pager.clone();
         let screen = screen.clone();
@@ -179,9 +166,8 @@ pub(crate) fn PagerView(props: &Props) -> Html {
                 { render_icon_button(Icon::Up, say("Previous match"), "pager-previous", go_to_match(true)) }
                 { render_icon_button(Icon::Down, say("Next match"), "pager-next", go_to_match(false)) }
                 <span role="status" data-testid="pager-status">{ status(&pager, &paged.0.title, has_pattern) }</span>
-                <button data-testid="pager-close" onclick={close.reform(drop)}>
-                    { say(if *is_scrollback { "Close" } else { "Close (q)" }) }
-                </button>
+                { button("pager-close", say(if *is_scrollback { "Close" } else { "Close (q)" }))
+                    .on_click(close.reform(drop)) }
             </div>
         </div>
     }

@@ -5,11 +5,13 @@ use super::block::BlockView;
 use super::input::{InputLine, selected_text};
 use crate::browser::language::{fill, say};
 use crate::session::handle::Request;
-use crate::terminal::console::Console;
+use crate::terminal::console::{Block, Console};
 use crate::terminal::line_editor::History;
 use crate::terminal::{TerminalHandle, TerminalRequest};
 use crate::widgets::auto_scroll::{AutoScroll, follow_on_resize, scroll_handler};
-use crate::widgets::icons::{Icon, render_icon, render_icon_button};
+use crate::widgets::button::button;
+use crate::widgets::icons::{Icon, render_icon_button, render_labelled};
+use crate::widgets::{capture, use_watch};
 use frame::{Action, Completion};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -76,44 +78,28 @@ pub(crate) fn Pane(props: &Props) -> Html {
     let screen = use_node_ref();
     let end = use_mut_ref(AutoScroll::new);
     // The position belongs to the console that the pane has shown before.
-    use_effect_with(props.host.clone(), {
-        let end = end.clone();
-        move |_| end.borrow_mut().follow()
-    });
+    use_watch(props.host.clone(), end.clone(), move |_, end| end.borrow_mut().follow());
     // A page of help, or the tip below an error, must not push its command out of sight.
     let newest = props.console.blocks.last();
-    let has_tip = |it: &crate::terminal::console::Block| {
-        !it.tips.is_empty() && it.exit_code.is_some_and(|code| code != 0)
-    };
+    let has_tip = |it: &Block| !it.tips.is_empty() && it.exit_code.is_some_and(|code| code != 0);
     let help = newest.filter(|it| it.is_help() || has_tip(it)).map(|it| (it.id, it.is_help()));
-    use_effect_with(help, {
-        let screen = screen.clone();
-        let end = end.clone();
-        move |help| {
-            let is_held = help.and_then(|(_, is_help)| {
-                show_newest_command(&screen, &mut end.borrow_mut(), is_help)
-            });
-            move || is_held.map_or((), |()| end.borrow_mut().follow())
-        }
+    use_watch(help, (screen.clone(), end.clone()), move |help, (screen, end)| {
+        let is_held = help
+            .and_then(|(_, is_help)| show_newest_command(&screen, &mut end.borrow_mut(), is_help));
+        move || is_held.map_or((), |()| end.borrow_mut().follow())
     });
-    use_effect_with((props.console.clone(), props.is_paused, props.is_loading, props.text_size), {
-        let screen = screen.clone();
-        let end = end.clone();
-        move |_| end.borrow_mut().scroll_to_end(&screen)
-    });
-    use_effect_with((), {
-        let screen = screen.clone();
-        let end = end.clone();
-        move |()| follow_on_resize(screen, end)
+    let watched = (props.console.clone(), props.is_paused, props.is_loading, props.text_size);
+    let own = (screen.clone(), end.clone());
+    use_watch(watched, own, move |_, (screen, end)| end.borrow_mut().scroll_to_end(&screen));
+    use_watch((), (screen.clone(), end.clone()), move |(), (screen, end)| {
+        follow_on_resize(screen, end)
     });
     // The active pane takes the focus while there are two, and when the other one closes.
     let was_split = use_mut_ref(|| false);
-    use_effect_with((props.is_split, props.is_active), {
-        let screen = screen.clone();
-        move |&(is_split, is_active)| {
-            if (was_split.replace(is_split) || is_split) && is_active {
-                focus_field(&screen);
-            }
+    let watched = (props.is_split, props.is_active);
+    use_watch(watched, screen.clone(), move |&(is_split, is_active), screen| {
+        if (was_split.replace(is_split) || is_split) && is_active {
+            focus_field(&screen);
         }
     });
 
@@ -127,17 +113,12 @@ pub(crate) fn Pane(props: &Props) -> Html {
         let host = props.host.clone();
         props.is_split.then_some(move |_| terminal.request(TerminalRequest::Activate(host.clone())))
     };
-    let onkeydown = {
-        let terminal = props.terminal.clone();
-        let screen = screen.clone();
-        move |event: KeyboardEvent| handle_scrollback_key(&terminal, &screen, &event)
-    };
+    let onkeydown = capture!([terminal = props.terminal, screen], move |event: KeyboardEvent| {
+        handle_scrollback_key(&terminal, &screen, &event)
+    });
     let onscroll = scroll_handler(&screen, &end);
     // The notice about waiting takes up its space only when its delay ends.
-    let onanimationend = {
-        let screen = screen.clone();
-        move |_| end.borrow_mut().scroll_to_end(&screen)
-    };
+    let onanimationend = capture!([screen], move |_| end.borrow_mut().scroll_to_end(&screen));
     html! {
         <div
             class="terminal-pane"
@@ -193,22 +174,12 @@ fn render_bar(props: &Props) -> Html {
             if props.is_split { <b key="name" translate="no">{ &*props.host }</b> }
             <span key="running" class="running" hidden={running.is_none()}>
                 <span data-testid={props.testid("console-running")}>{ text }</span>
-                <button
-                    class="interrupt"
-                    title={say("Ctrl-C")}
-                    data-testid={props.testid("console-interrupt")}
-                    hidden={running.is_none()}
-                    onclick={props.callback(TerminalRequest::Interrupt { typed: String::new() })}
-                >
-                    { say("Stop") }
-                </button>
-                <button
-                    data-testid={props.testid("console-split")}
-                    hidden={props.is_split || props.console.is_continuing()}
-                    onclick={props.terminal.callback(TerminalRequest::Split)}
-                >
-                    { say("Second pane") }
-                </button>
+                { button(props.testid("console-interrupt"), say("Stop")).class("interrupt")
+                    .title(say("Ctrl-C")).hidden(running.is_none())
+                    .on_click(props.callback(TerminalRequest::Interrupt { typed: String::new() })) }
+                { button(props.testid("console-split"), say("Second pane"))
+                    .hidden(props.is_split || props.console.is_continuing())
+                    .on_click(props.terminal.callback(TerminalRequest::Split)) }
             </span>
             if props.is_split {
                 { render_icon_button(
@@ -242,10 +213,8 @@ fn render_wait_reason(props: &Props) -> Html {
         <div role="status">
             <p class="waiting" hidden={reason.is_empty()}>
                 <span data-testid={props.testid("console-state")}>{ &reason }</span>
-                <button class="primary" data-testid={props.testid("console-play")} hidden={!is_paused} onclick={play}>
-                    { render_icon(Icon::Play) }
-                    <span>{ say("Play") }</span>
-                </button>
+                { button(props.testid("console-play"), render_labelled(Icon::Play, say("Play")))
+                    .class("primary").hidden(!is_paused).on_click(play) }
             </p>
         </div>
     }

@@ -1,15 +1,15 @@
 //! Uploads files to the active terminal: those dropped on it, and those chosen with its button.
 
-use crate::browser::dom::element_by_testid;
-use crate::browser::files::{collect_files, drag_data};
+use crate::browser::dom::{element_by_testid, get_property};
+use crate::browser::files::{collect_files, drag_data, take_chosen_files};
 use crate::browser::language::{fill, say};
 use crate::terminal::{TerminalHandle, TerminalRequest};
-
+use crate::widgets::{capture, keep};
 use bytes::Bytes;
 use gloo::events::{EventListener, EventListenerOptions};
-use js_sys::{Array, Function, Reflect, Uint8Array};
+use js_sys::{Array, Function, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{DataTransfer, DragEvent, File, HtmlElement, HtmlInputElement, Node};
+use web_sys::{DataTransfer, DragEvent, File, HtmlElement, Node};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -26,29 +26,15 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn Upload(props: &Props) -> Html {
     use_effect_with(props.terminal.clone(), |terminal| {
-        let listeners = element_by_testid("terminal").map(|pane| accept_drops(terminal, &pane));
-        move || drop(listeners)
+        keep(element_by_testid("terminal").map(|pane| accept_drops(terminal, &pane)))
     });
-    let terminal = props.terminal.clone();
-    let onchange = Callback::from(move |event: web_sys::Event| {
-        let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
-        upload(
-            &terminal,
-            collect_files(input.files()).into_iter().map(|file| (file, false)).collect(),
-        );
-        // Reset the input so that the same file can be chosen again.
-        input.set_value("");
+    let onchange = capture!([terminal = props.terminal], move |event| {
+        upload(&terminal, take_chosen_files(&event).into_iter().map(|file| (file, false)).collect())
     });
     html! {
         <label class="upload">
             { say("Upload file\u{2026}") }
-            <input
-                type="file"
-                multiple=true
-
-                data-testid="upload-file"
-                {onchange}
-            />
+            <input type="file" multiple=true data-testid="upload-file" {onchange} />
         </label>
     }
 }
@@ -91,13 +77,15 @@ fn drop_hint(terminal: &TerminalHandle) -> String {
 
 /// The dropped files, each with whether it is a directory.
 fn dropped_files(data: &DataTransfer) -> Vec<(File, bool)> {
-    let get = |object: &JsValue, name: &str| Reflect::get(object, &name.into()).ok();
     let directory_name = |item: JsValue| {
-        let entry =
-            get(&item, "webkitGetAsEntry")?.dyn_into::<Function>().ok()?.call0(&item).ok()?;
-        get(&entry, "isDirectory")?.is_truthy().then(|| get(&entry, "name")?.as_string())?
+        let entry = Function::from(get_property(&item, "webkitGetAsEntry")).call0(&item).ok()?;
+        get_property(&entry, "name")
+            .as_string()
+            .filter(|_| get_property(&entry, "isDirectory") == true)
     };
-    let items = get(data, "items").filter(JsValue::is_object).map(|items| Array::from(&items));
+    let items = Some(get_property(data, "items"))
+        .filter(JsValue::is_object)
+        .map(|items| Array::from(&items));
     let directories: Vec<String> = items.into_iter().flatten().filter_map(directory_name).collect();
     let marked = |file: File| {
         let is_directory = directories.contains(&file.name());

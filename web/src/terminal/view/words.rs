@@ -7,6 +7,8 @@ use crate::browser::dom::{element_by_testid, keep_focus};
 use crate::browser::language::say;
 use crate::terminal::words::{flag_query, offer, without_last_word};
 use crate::terminal::{TerminalHandle, TerminalRequest};
+use crate::widgets::button::{button, plain_button};
+use crate::widgets::{capture, use_watch};
 use frame::Completion;
 use gloo::events::EventListener;
 use std::rc::Rc;
@@ -57,66 +59,45 @@ pub(crate) fn Words(props: &Props) -> Html {
     let terminal = &props.terminal;
     let redraw = use_force_update();
     let lookup = use_mut_ref(Lookup::default);
-    use_effect_with((), {
-        let redraw = redraw.clone();
-        move |()| {
-            let listeners =
-                field().zip(element_by_testid("terminal-screen")).map(|(field, screen)| {
-                    let _ = field.set_attribute("inputmode", "none");
-                    [
-                        EventListener::new(&field, "input", move |_| redraw.force_update()),
-                        EventListener::new(&screen, "click", |_| show_keyboard()),
-                    ]
-                });
-            move || drop((listeners, field().map(|field| field.remove_attribute("inputmode"))))
-        }
+    use_watch((), redraw.clone(), move |(), redraw| {
+        let listeners = field().zip(element_by_testid("terminal-screen")).map(|(field, screen)| {
+            let _ = field.set_attribute("inputmode", "none");
+            [
+                EventListener::new(&field, "input", move |_| redraw.force_update()),
+                EventListener::new(&screen, "click", |_| show_keyboard()),
+            ]
+        });
+        move || drop((listeners, field().map(|field| field.remove_attribute("inputmode"))))
     });
     let line = field().map(|field| field.value()).unwrap_or_default();
-    let request = {
-        let terminal = terminal.clone();
-        move |line: &str| {
-            terminal.connection().request_completions(&terminal.active_host(), line, line.len())
-        }
-    };
-    use_effect_with((line.clone(), props.commands), {
-        let lookup = lookup.clone();
-        let request = request.clone();
-        move |(line, _)| {
-            lookup.replace(Lookup {
-                line: line.clone(),
-                call: request(line),
-                completions: Vec::new(),
-            });
-        }
+    let request = capture!([terminal], move |line: &str| {
+        terminal.connection().request_completions(&terminal.active_host(), line, line.len())
     });
-    use_effect_with(props.reply.clone(), {
-        let lookup = lookup.clone();
-        move |reply| {
-            let mut lookup = lookup.borrow_mut();
-            if let Some((_, completion)) = reply.as_deref().filter(|it| it.0 == lookup.call) {
-                lookup.completions.push(completion.clone());
-                let flags = flag_query(&lookup.line).filter(|_| lookup.completions.len() == 1);
-                lookup.call = flags.map_or(0, |line| request(&line));
-                drop(lookup);
-                redraw.force_update();
-            }
+    let watched = (line.clone(), props.commands);
+    use_watch(watched, (lookup.clone(), request.clone()), move |(line, _), (lookup, request)| {
+        lookup.replace(Lookup { line: line.clone(), call: request(line), completions: Vec::new() });
+    });
+    use_watch(props.reply.clone(), lookup.clone(), move |reply, lookup| {
+        let mut lookup = lookup.borrow_mut();
+        if let Some((_, completion)) = reply.as_deref().filter(|it| it.0 == lookup.call) {
+            lookup.completions.push(completion.clone());
+            let flags = flag_query(&lookup.line).filter(|_| lookup.completions.len() == 1);
+            lookup.call = flags.map_or(0, |line| request(&line));
+            drop(lookup);
+            redraw.force_update();
         }
     });
     let lookup = lookup.borrow();
     let completions = if lookup.line == line { &lookup.completions[..] } else { &[] };
     let put = |text: String| Callback::from(move |_: MouseEvent| _ = set_line(&text));
-    let words = offer(&line, completions, &props.solution).into_iter().map(|word| {
-        html! { <button data-testid="word" onclick={put(word.line)}>{ word.shown }</button> }
-    });
+    let words = offer(&line, completions, &props.solution)
+        .into_iter()
+        .map(|word| button("word", word.shown).on_click(put(word.line)));
     let previous = props.previous.clone();
-    let run = {
-        let terminal = terminal.clone();
-        let line = line.clone();
-        move |_| {
-            set_line("");
-            terminal.request(TerminalRequest::Enter(line.trim_end().into()));
-        }
-    };
+    let run = capture!([terminal, line], move |_| {
+        set_line("");
+        terminal.request(TerminalRequest::Enter(line.trim_end().into()));
+    });
     html! {
         <div
             class="words"
@@ -127,31 +108,13 @@ pub(crate) fn Words(props: &Props) -> Html {
         >
             <div key={line.clone()} class="word-list" translate="no">{ for words }</div>
             <div key="keys">
-                <button
-                    aria-label={say("Open the keyboard")}
-                    data-testid="words-keyboard"
-                    onclick={|_| show_keyboard()}
-                >
-                    { say("abc") }
-                </button>
-                <button
-                    aria-label={say("Previous command")}
-                    disabled={previous.is_none()}
-                    onclick={put(previous.unwrap_or_default())}
-                >
-                    { "\u{2191}" }
-                </button>
-                <button
-                    aria-label={say("Delete the last word")}
-                    disabled={line.is_empty()}
-                    data-testid="words-delete"
-                    onclick={put(without_last_word(&line).into())}
-                >
-                    { "\u{232b}" }
-                </button>
-                <button class="primary" data-testid="words-run" onclick={run}>
-                    { say("Run") }
-                </button>
+                { button("words-keyboard", say("abc")).label(say("Open the keyboard"))
+                    .on_click(|_| show_keyboard()) }
+                { plain_button("\u{2191}").label(say("Previous command"))
+                    .disabled(previous.is_none()).on_click(put(previous.unwrap_or_default())) }
+                { button("words-delete", "\u{232b}").label(say("Delete the last word"))
+                    .disabled(line.is_empty()).on_click(put(without_last_word(&line).into())) }
+                { button("words-run", say("Run")).class("primary").on_click(run) }
             </div>
         </div>
     }

@@ -2,6 +2,7 @@
 
 use super::Table;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::button::{button, plain_button};
 use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::log_grid::{Extent, LogGridView};
 use crate::widgets::menu::render_menu;
@@ -125,16 +126,11 @@ impl Table<'_> {
         };
         let draft = draft.setter();
         let next = (!is_open).then_some(first);
-        html! {
-            <button
-                key={offer.verb()}
-                aria-expanded={is_open.to_string()}
-                data-group={offer.verb()}
-                onclick={move |_| draft.set(next.clone())}
-            >
-                { button_label(offer, true, &language) }
-            </button>
-        }
+        plain_button(button_label(offer, true, &language))
+            .key(offer.verb())
+            .with("aria-expanded", is_open.to_string())
+            .with("data-group", offer.verb())
+            .on_click(move |_| draft.set(next.clone()))
     }
 
     fn render_peer_picker(&self, offer: &Move, chosen: &Move, draft: &Draft) -> Option<Html> {
@@ -162,14 +158,9 @@ impl Table<'_> {
             <div>
                 <span>{ describe_offer(offer, &current_language()) }</span>
                 <span>{ for all.iter().map(toggle) }</span>
-                <button
-                    class="primary"
-                    disabled={peers.is_empty()}
-                    data-testid="board-play"
-                    onclick={self.play.reform(move |_| played.clone())}
-                >
-                    { say("Play the move") }
-                </button>
+                { button("board-play", say("Play the move")).class("primary")
+                    .disabled(peers.is_empty())
+                    .on_click(self.play.reform(move |_| played.clone())) }
             </div>
         })
     }

@@ -5,12 +5,12 @@ mod messages;
 
 use crate::browser::language::{current_language, fill, say};
 use crate::widgets::ByIdentity;
+use crate::widgets::button::{button, plain_button};
 use crate::widgets::extras::{Extra, render_extra, use_extras};
 use crate::widgets::save_picture::render_picture_menu;
 use draw::board::{explain, move_count, played_label};
 use draw::log::LogGrid;
-use frame::board::{Board, BoardMember, Event, Move, Outcome, PlayedMove, Property};
-use frame::board::{Command, Rule};
+use frame::board::{Board, BoardMember, Command, Event, Move, Outcome, PlayedMove, Property, Rule};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -64,17 +64,12 @@ impl Table<'_> {
         let language = current_language();
         let played = offer.clone();
         let title = Some(draw::board::describe_offer(offer, &language)).filter(|it| !it.is_empty());
-        html! {
-            <button
-                key={offer.to_string()}
-                {class}
-                {title}
-                data-move={offer.to_string()}
-                onclick={self.play.reform(move |_| played.clone())}
-            >
-                { draw::board::button_label(offer, is_up, &language) }
-            </button>
-        }
+        plain_button(draw::board::button_label(offer, is_up, &language))
+            .key(offer.to_string())
+            .class(class)
+            .title(title)
+            .with("data-move", offer.to_string())
+            .on_click(self.play.reform(move |_| played.clone()))
     }
 }
 
@@ -159,13 +154,8 @@ pub(crate) fn BoardPanes(props: &PanesProps) -> Html {
                         { say(if props.is_replay { "Replay with the rule on" } else { "Raft log" }) }
                     </h2>
                     { render_picture_menu("board") }
-                    <button
-                        class="borderless"
-                        data-testid="board-hide"
-                        onclick={on_event.reform(|_| BoardEvent::Hide)}
-                    >
-                        { say("Diagram and terminal") }
-                    </button>
+                    { button("board-hide", say("Diagram and terminal")).class("borderless")
+                        .on_click(on_event.reform(|_| BoardEvent::Hide)) }
                 </div>
                 <div class="board-body" tabindex="0">
                     <p class="headline-text" data-testid="board-headline">

@@ -6,6 +6,7 @@ use crate::browser::language::{current_language, fill, say};
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::replay::{ReplayEvent, ShownCaption};
 use crate::session::why_button::render_why_button;
+use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::icons::Icon;
 use crate::widgets::player::{Button, Command, Player};
@@ -121,11 +122,7 @@ fn render_gauge(gauge: Gauge, why: Html) -> Html {
         html! { <i class={classes!(*state, (index + 1 == gauge.needed).then_some("threshold"))} /> }
     };
     html! {
-        <div
-            class={classes!("gauge", gauge.level)}
-            title={gauge.text.clone()}
-            data-testid="quorum"
-        >
+        <div class={classes!("gauge", gauge.level)} title={gauge.text.clone()} data-testid="quorum">
             { why }
             <span class="segments">{ for gauge.segments.iter().enumerate().map(segment) }</span>
             <span class={classes!("chip", "long", gauge.level)}>{ &gauge.text }</span>
@@ -196,17 +193,9 @@ pub(crate) fn render_note(session: &SessionHandle, caption: &ShownCaption, now: 
         .filter(|it| !it.lost && !it.kind.is_heartbeat() && it.arrives_us > now.time_us)
         .map(|it| it.arrives_us);
     match arrivals.min().filter(|_| now.held && caption.position.step.is_none()) {
-        Some(arrives_us) => {
-            html! {
-                <button
-                    title={text}
-                    data-testid="deliver-next"
-                    onclick={session.callback(Request::Deliver { arrives_us })}
-                >
-                    { say("Deliver the next message") }
-                </button>
-            }
-        }
+        Some(arrives_us) => button("deliver-next", say("Deliver the next message"))
+            .title(text)
+            .on_click(session.callback(Request::Deliver { arrives_us })),
         None => html! {
             <p class="stage-note" title={why::markup::spans(&text).collect::<String>()}>
                 { render_code_spans(&text) }

@@ -3,6 +3,8 @@
 use super::link_actions;
 use crate::browser::language::{current_language, fill, say};
 use crate::session::handle::{Request, SessionHandle};
+use crate::widgets::button::plain_button;
+use crate::widgets::callback;
 use crate::widgets::text::render_facts_list;
 use draw::texts;
 use frame::{Frame, MemberView, Role, Status};
@@ -27,11 +29,7 @@ pub(crate) fn Inspector(props: &Props) -> Html {
                 <div key="one" class="one">{ render_detail(member, props) }</div>
             } else {
                 // There may be machines but no members yet.
-                <div
-                    key="all"
-                    class="all"
-                    hidden={props.started && props.frame.members.is_empty()}
-                >
+                <div key="all" class="all" hidden={props.started && props.frame.members.is_empty()}>
                     { render_table(props) }
                 </div>
             }
@@ -59,13 +57,8 @@ fn render_table(props: &Props) -> Html {
         html! {
             <tr key={name.clone()} data-status={member.status.as_str()}>
                 <th scope="row">
-                    <button
-                        class="link-like"
-                        title={fill("Select {0}", &[name])}
-                        onclick={props.session.callback(Request::Select(Some(name.clone())))}
-                    >
-                        { name }
-                    </button>
+                    { plain_button(name).class("link-like").title(fill("Select {0}", &[name]))
+                        .on_click(props.session.callback(Request::Select(Some(name.clone())))) }
                 </th>
                 <td><span class={classes!("chip", kind)}>{ role }</span></td>
                 <td class="number">{ member.term }</td>
@@ -125,13 +118,9 @@ fn render_detail(member: &MemberView, props: &Props) -> Html {
                     { " " }
                     <span class="machine muted">{ format!("{:x}", member.id) }</span>
                 </h2>
-                <button
-                    class="borderless"
-                    title={say("Back to all members (Esc)")}
-                    onclick={props.session.callback(Request::Select(None))}
-                >
-                    { say("All members") }
-                </button>
+                { plain_button(say("All members")).class("borderless")
+                    .title(say("Back to all members (Esc)"))
+                    .on_click(props.session.callback(Request::Select(None))) }
             </div>
             <p class="sentence">
                 { draw::wording::describe_member(member, &props.frame, &current_language()) + "." }
@@ -153,14 +142,11 @@ fn render_links(member: &MemberView, props: &Props) -> Html {
         let back = is_cut(other, name);
         let from_cut = if out || !back { (name, other) } else { (other, name) };
         let actions = link_actions(frame, from_cut.0, from_cut.1, false);
-        let press = {
-            let session = session.clone();
-            Callback::from(move |_: MouseEvent| {
-                for action in &actions {
-                    session.request(Request::Act(action.clone()));
-                }
-            })
-        };
+        let press = callback!([session], move |_: MouseEvent| {
+            for action in &actions {
+                session.request(Request::Act(action.clone()));
+            }
+        });
         let text = texts(if out || back { "Heal link to {0}" } else { "Cut link to {0}" });
         let text = fill(text, &[other]);
         html! { <button key={other.clone()} onclick={press}>{ text }</button> }

@@ -4,8 +4,10 @@ use super::choices::{Choice, offer};
 use crate::browser::dom::focus_diagram;
 use crate::browser::language::say;
 use crate::session::handle::{Request, SessionHandle};
+use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::size::drawing_scale;
+use crate::widgets::{keep, use_watch};
 use draw::Entity;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
@@ -49,13 +51,7 @@ pub(super) fn Menu(props: &Props) -> Html {
             place(node, *anchor, *pane);
         },
     );
-    use_effect_with(node.clone(), {
-        let close = close.clone();
-        move |node| {
-            let listeners = listen(node, is_member, close);
-            move || drop(listeners)
-        }
-    });
+    use_watch(node.clone(), close.clone(), move |node, close| keep(listen(node, is_member, close)));
 
     let button = |&Choice { id, label, .. }: &Choice| {
         let session = props.session.clone();
@@ -68,9 +64,7 @@ pub(super) fn Menu(props: &Props) -> Html {
                 .flat_map(|it| it.requests)
                 .for_each(|it| session.request(it));
         });
-        html! {
-            <button key={id} data-testid={format!("choose-{id}")} {onclick}>{ say(label) }</button>
-        }
+        button(format!("choose-{id}"), say(label)).key(id).on_click(onclick)
     };
     let is_shown = use_extras().has(Extra::MemberMenu) || !is_member;
     let is_row = pane.0 < 480.0 || pane.1 < 260.0;

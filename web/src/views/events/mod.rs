@@ -8,6 +8,7 @@ use crate::session::query::EventSentences;
 use crate::session::state::SessionState;
 use crate::widgets::auto_scroll::{AutoScroll, follow_on_resize, scroll_handler};
 use crate::widgets::text::render_code_spans;
+use crate::widgets::use_watch;
 use draw::texts;
 use frame::{Frame, LogKind, LogLine, Sentence};
 use std::rc::Rc;
@@ -24,16 +25,9 @@ pub(crate) fn Events(props: &Props) -> Html {
     let list = use_node_ref();
     let end = use_mut_ref(AutoScroll::new);
     let onscroll = scroll_handler(&list, &end);
-    use_effect_with((), {
-        let list = list.clone();
-        let end = end.clone();
-        move |()| follow_on_resize(list, end)
-    });
+    use_watch((), (list.clone(), end.clone()), move |(), (list, end)| follow_on_resize(list, end));
     let newest = props.frame.log.last().map(|line| line.seq);
-    use_effect_with(newest, {
-        let list = list.clone();
-        move |_| end.borrow_mut().scroll_to_end(&list)
-    });
+    use_watch(newest, list.clone(), move |_, list| end.borrow_mut().scroll_to_end(&list));
     let is_translated = current_language() != draw::Language::ENGLISH;
     let version = |state: &SessionState| [state.frame.log.last().map_or(0, |it| it.seq), 0];
     let schedule = Schedule { version, idle_interval_ticks: 1, ..Schedule::EVERY_MOMENT };

@@ -4,20 +4,22 @@
 mod exhibit;
 
 use super::{Download, MODULE};
+use crate::browser::dom::focus;
 use crate::browser::language::{current_language, fill, say};
 use crate::session::diagram::WalkthroughEvent;
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::state::SessionState;
-use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::figure::StepPicture;
 use crate::widgets::player::{
     Autoplay, Command, Listing, Player, Position, STEP_MS, use_player, use_step_scroller,
 };
-use crate::widgets::render_if;
 use crate::widgets::save_picture::render_picture_menu;
 use crate::widgets::text::render_code_spans;
+use crate::widgets::{ByIdentity, render_if, use_watch};
 use draw::Step;
 use gloo::timers::callback::Timeout;
+use gloo::utils::document;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
@@ -67,13 +69,10 @@ fn render_sentence(sentence: &Sentence, end: &str) -> Html {
 #[hook]
 fn use_focus(node: &NodeRef, is_guided: bool) {
     use_effect_with(node.clone(), move |node| {
-        let active =
-            || web_sys::window()?.document()?.active_element()?.dyn_into::<HtmlElement>().ok();
+        let active = || document().active_element()?.dyn_into::<HtmlElement>().ok();
         // It must not interrupt the typing, or take the focus from the lesson's button.
         let opener = active().filter(|it| it.tag_name() != "TEXTAREA" && !is_guided);
-        if let Some(pane) = node.cast::<HtmlElement>().filter(|_| opener.is_some()) {
-            let _ = pane.focus();
-        }
+        focus(node.cast::<HtmlElement>().filter(|_| opener.is_some()));
         move || {
             // The opener is hidden until the page has been rendered without the explanation.
             let restore = move || {
@@ -117,12 +116,9 @@ fn ExplanationPanes(props: &Props) -> Html {
     let pane = use_node_ref();
     let list = use_step_scroller(Some(at));
     use_focus(&pane, is_guided);
-    use_effect_with(current_language(), {
-        let session = props.session.clone();
-        let steps = steps.clone();
-        move |_| {
-            session.request(Request::Walkthrough(WalkthroughEvent::Steps(steps.to_vec())));
-        }
+    let watched = current_language();
+    use_watch(watched, (props.session.clone(), steps.clone()), move |_, (session, steps)| {
+        session.request(Request::Walkthrough(WalkthroughEvent::Steps(steps.to_vec())));
     });
 
     let step = explanation.steps.get(at);
@@ -159,10 +155,7 @@ fn ExplanationPanes(props: &Props) -> Html {
                     if let Some(exhibit) = step.and_then(|it| it.exhibit.as_ref()) {
                         { exhibit::render_exhibit(exhibit) }
                     } else if step.is_some() {
-                        <StepPicture
-                            replay={ByIdentity(replay.clone())}
-                            {at}
-                        />
+                        <StepPicture replay={ByIdentity(replay.clone())} {at} />
                     }
                 </div>
                 // In a walkthrough, the guide has the buttons.
@@ -242,14 +235,8 @@ fn render_repair(repair: &Repair) -> Html {
 }
 
 fn render_repair_button(session: &SessionHandle, repair: &Repair) -> Html {
-    html! {
-        <button
-            class="explanation-try"
-            data-testid="explanation-try"
-            disabled={!session.can_leave_present()}
-            onclick={session.callback(Request::TryInBranch(repair_lines(repair)))}
-        >
-            { say("Try the repair in a branch") }
-        </button>
-    }
+    button("explanation-try", say("Try the repair in a branch"))
+        .class("explanation-try")
+        .disabled(!session.can_leave_present())
+        .on_click(session.callback(Request::TryInBranch(repair_lines(repair))))
 }

@@ -7,13 +7,10 @@ use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, use_report};
 use crate::session::query::AllFacts;
 use crate::session::why_button::render_why_button;
-use crate::widgets::ByIdentity;
-use crate::widgets::extras::render_tools;
-use crate::widgets::extras::use_extras;
-use crate::widgets::extras::{Extra, render_extra};
+use crate::widgets::extras::{Extra, render_extra, render_tools, use_extras};
 use crate::widgets::player::{Button, Command, Listing, Player, Position};
-use crate::widgets::render_if;
 use crate::widgets::shapes::render_shapes;
+use crate::widgets::{ByIdentity, render_if};
 use draw::Headline;
 use draw::members::{
     Card, Change, DISC_SIZE, EntryCopy, EntryStep, Forecast, JourneyStep, Membership, Outcome,
@@ -464,13 +461,11 @@ impl View<'_> {
         let cluster = &self.props.cluster;
         let next = cluster.journey.next_forecast();
         let step = |step: &JourneyStep| match step.progress {
-            Progress::Next(Some(at)) => {
-                html! {
-                    <li class="next">
-                        { self.render_action(&cluster.forecasts[at], step.label.clone().into(), "journey-next") }
-                    </li>
-                }
-            }
+            Progress::Next(Some(at)) => html! {
+                <li class="next">
+                    { self.render_action(&cluster.forecasts[at], step.label.clone().into(), "journey-next") }
+                </li>
+            },
             Progress::Next(None) => html! { <li class="next"><span>{ &step.label }</span></li> },
             Progress::Done => {
                 html! { <li class="done"><span>{ "\u{2713} " }{ &step.label }</span></li> }

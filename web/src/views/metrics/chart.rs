@@ -2,8 +2,8 @@
 
 use crate::browser::language::{current_language, fill, say};
 use crate::widgets::shapes::render_shapes;
-use crate::widgets::size::format_pixels;
-use crate::widgets::size::{pointer_x, use_drawing_size};
+use crate::widgets::size::{format_pixels, pointer_x, use_drawing_size};
+use crate::widgets::{callback, capture};
 use draw::metrics::{Chart, Reading, plot};
 use draw::wording;
 use std::rc::Rc;
@@ -36,30 +36,23 @@ pub(super) fn ChartView(props: &Props) -> Html {
     let cursor = props.cursor.map(|(_, second)| second.max(axis.start_s).min(end_s));
     let own_cursor = cursor.filter(|_| props.cursor.is_some_and(|(owner, _)| owner == chart));
 
-    let on_point = {
-        let area = area.clone();
-        let set_cursor = props.set_cursor.clone();
-        Callback::from(move |event: MouseEvent| {
-            let Some(area) = area.cast::<Element>() else { return };
-            let x = pointer_x(&event, &area);
-            set_cursor.set(Some((chart, axis.second_at(x))));
-        })
-    };
-    let onkeydown = {
-        let set_cursor = props.set_cursor.clone();
-        move |event: KeyboardEvent| {
-            let second = match (event.key().as_str(), own_cursor) {
-                ("ArrowLeft", Some(second)) => second.saturating_sub(step_s),
-                ("ArrowRight", Some(second)) => second + step_s,
-                ("Home", _) => axis.start_s,
-                ("End" | "ArrowLeft" | "ArrowRight", _) => end_s,
-                _ => return,
-            };
-            event.prevent_default();
-            event.stop_propagation();
-            set_cursor.set(Some((chart, second)));
-        }
-    };
+    let on_point = callback!([area, set_cursor = props.set_cursor], move |event: MouseEvent| {
+        let Some(area) = area.cast::<Element>() else { return };
+        let x = pointer_x(&event, &area);
+        set_cursor.set(Some((chart, axis.second_at(x))));
+    });
+    let onkeydown = capture!([set_cursor = props.set_cursor], move |event: KeyboardEvent| {
+        let second = match (event.key().as_str(), own_cursor) {
+            ("ArrowLeft", Some(second)) => second.saturating_sub(step_s),
+            ("ArrowRight", Some(second)) => second + step_s,
+            ("Home", _) => axis.start_s,
+            ("End" | "ArrowLeft" | "ArrowRight", _) => end_s,
+            _ => return,
+        };
+        event.prevent_default();
+        event.stop_propagation();
+        set_cursor.set(Some((chart, second)));
+    });
     let clear = || {
         let set_cursor = props.set_cursor.clone();
         move || set_cursor.set(None)

@@ -7,6 +7,7 @@ use super::ViewContext;
 use crate::browser::language::say;
 use crate::session::handle::SessionHandle;
 use crate::session::poll::{Schedule, use_report};
+use crate::widgets::callback;
 use crate::widgets::extras::render_tools;
 use alerts::{render_alert_list, render_alert_toggle};
 use chart::ChartView;
@@ -34,10 +35,7 @@ pub(crate) fn MetricsTab(props: &Props) -> Html {
     let polled = use_report(&props.session, props.epoch, Schedule::EVERY_MOMENT, query);
     let metrics = polled.report.unwrap_or_default();
     let rows = draw::metrics::alerts::rows(&metrics, &crate::browser::language::current_language());
-    let on_toggle = {
-        let lists_all = lists_all.clone();
-        Callback::from(move |_| lists_all.set(!*lists_all))
-    };
+    let on_toggle = callback!([lists_all], move |_| lists_all.set(!*lists_all));
     let chart = |chart: Chart| {
         html! {
             <ChartView

@@ -3,6 +3,7 @@
 use super::ViewContext;
 use crate::browser::language::{fill, say};
 use crate::session::handle::{Request, SessionHandle};
+use crate::widgets::callback;
 use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::log_grid::{Clicks, LogGridView};
 use crate::widgets::size::use_drawing_size;
@@ -77,15 +78,9 @@ struct ClusterProps {
 
 #[component]
 fn ClusterLog(ClusterProps { session, grid, title }: &ClusterProps) -> Html {
-    let ask = {
-        let session = session.clone();
-        let grid = grid.clone();
-        Callback::from(move |target| {
-            question_about(&grid, target)
-                .into_iter()
-                .for_each(|it| session.request(Request::Why(it)));
-        })
-    };
+    let ask = callback!([session, grid], move |target| {
+        question_about(&grid, target).into_iter().for_each(|it| session.request(Request::Why(it)));
+    });
     html! {
         <>
             <h3 hidden={title.is_none()}>{ title.clone() }</h3>

@@ -20,7 +20,6 @@ use follow::Follow;
 use frame::kubernetes::{DecodedValue, KubeQuery, KubeReply, ServerView, Versions, WriteView};
 use frame::{Frame, FromLab, KeyQuery, KeyQueryRange, Micros, PairView, Status, ToLab};
 use listing::Listing;
-
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;

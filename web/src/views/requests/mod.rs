@@ -1,14 +1,16 @@
 //! The Requests tab of an attached page: the requests of the real clients, newest first.
 
 use super::ViewContext;
+use crate::browser::dom::field_value;
 use crate::browser::language::{fill, say};
 use crate::session::handle::SessionHandle;
 use crate::session::poll::{Schedule, use_report};
+use crate::widgets::button::button;
+use crate::widgets::capture;
 use crate::widgets::on_demand::{split_point, use_on_demand};
 use crate::widgets::text::render_code_spans;
 use draw::wording::{format_duration, format_time};
 use timeline::requests::{Query, Report, Request};
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 const SCHEDULE: Schedule = Schedule { idle_interval_ticks: 2, ..Schedule::EVERY_MOMENT };
@@ -23,17 +25,12 @@ pub(crate) fn RequestsTab(Props { session }: &Props) -> Html {
     let query = use_state_eq(Query::default);
     let polled = use_report(session, session.epoch(), SCHEDULE, Some((*query).clone()));
     let report = polled.report.unwrap_or_default();
-    let oninput = {
-        let query = query.clone();
-        move |event: InputEvent| {
-            let search = event.target_unchecked_into::<HtmlInputElement>().value();
-            query.set(Query { search, ..*query });
-        }
-    };
-    let onclick = {
-        let query = query.clone();
-        move |_| query.set(Query { errors_only: !query.errors_only, ..(*query).clone() })
-    };
+    let oninput = capture!([query], move |event: InputEvent| {
+        let search = field_value(&event);
+        query.set(Query { search, ..*query });
+    });
+    let onclick = capture!([query], move |_| query
+        .set(Query { errors_only: !query.errors_only, ..(*query).clone() }));
     let Report { requests, total, faults } = &*report;
     html! {
         <div class="requests">
@@ -47,13 +44,8 @@ pub(crate) fn RequestsTab(Props { session }: &Props) -> Html {
                     data-testid="requests-search"
                     {oninput}
                 />
-                <button
-                    aria-pressed={query.errors_only.to_string()}
-                    data-testid="requests-errors"
-                    {onclick}
-                >
-                    { say("Errors only") }
-                </button>
+                { button("requests-errors", say("Errors only")).pressed(query.errors_only)
+                    .on_click(onclick) }
                 <p class="hint">{ fill("Showing {0} of {1}", &[&requests.len(), &total]) }</p>
             </div>
             <p class="request-faults" hidden={faults.is_empty()} data-testid="request-faults">

@@ -14,15 +14,13 @@ use crate::activity::update::Effect;
 use crate::activity::workbench::Workbench;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::fill;
-use crate::session::params::Params;
-use crate::session::params::to_query_string;
+use crate::session::params::{Params, parse, to_query_string};
 use crate::session::query::Membership;
 use crate::widgets::ByIdentity;
 use frame::session::{RecordedInput, SessionInput};
 use frame::{Action, GoalView, Micros};
 use practice::{Attempt, InputsHash, Observation, TaskVersion, Verdict};
-use session_format::DecodeOutcome;
-use session_format::{Session, link};
+use session_format::{DecodeOutcome, Session, link};
 use std::rc::Rc;
 
 const POLL_MS: u32 = 100;
@@ -262,9 +260,7 @@ pub(crate) fn record_task(update: &mut LessonUpdate<'_>, goals: Option<&[GoalVie
     let history: Vec<_> = branches.flat_map(|it| hash_prefixes(&it.log.inputs)).collect();
     let settle_us = Micros::from(task.exam.tasks[task.position].scenario.settle_s) * 1_000_000;
     let recording = || {
-        let query = to_query_string(
-            &Link::lesson(&lesson.id).to_params(&crate::session::params::parse("")),
-        );
+        let query = to_query_string(&Link::lesson(&lesson.id).to_params(&parse("")));
         let session = Session::from_log(query[1..].into(), state.session.log_until_now());
         format!("#{}", link::encode_stored(&session))
     };

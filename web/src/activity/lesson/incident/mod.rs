@@ -10,6 +10,7 @@ use super::view::step::{render_goals, render_hints};
 use super::view::{Props, render_back_button, render_reset_button, render_status};
 use super::{Phase, Run};
 use crate::browser::language::{fill, say};
+use crate::widgets::button::button;
 use draw::wording::format_minutes;
 use frame::{Lesson, LessonStep};
 use practice::Reference;
@@ -40,15 +41,10 @@ pub(crate) fn render_incident(
             let again = page.callback(LessonEvent::Repeat);
             let actions = html! {
                 <>
-                    { page.render_button(
-                        say("More incidents"),
-                        "primary wide",
-                        "incident-more",
-                        LessonEvent::Leave,
-                    ) }
-                    <button key="again" data-testid="incident-again" onclick={again}>
-                        { say("Repeat with new details") }
-                    </button>
+                    { button("incident-more", say("More incidents")).class("primary wide")
+                        .on_click(page.callback(LessonEvent::Leave)) }
+                    { button("incident-again", say("Repeat with new details")).key("again")
+                        .on_click(again) }
                 </>
             };
             (debrief::render_debrief(props, lesson, incident, run), actions)
@@ -145,26 +141,12 @@ fn render_actions(props: &Props, step: &LessonStep, run: &Run) -> Html {
     let is_busy = run.phase != Phase::Open || run.is_skipped;
     html! {
         <>
-            <button
-                key="hint"
-                class="hint-button"
-                disabled={hints == 0 || is_busy}
-                data-testid="lesson-hint"
-                onclick={page.callback(LessonEvent::Hint)}
-            >
-                { say("Hint") }
-            </button>
+            { button("lesson-hint", say("Hint")).key("hint").class("hint-button")
+                .disabled(hints == 0 || is_busy).on_click(page.callback(LessonEvent::Hint)) }
             { render_reset_button(page, say("Start again")) }
-            <button
-                key="skip"
-                class="borderless"
-                title={say("Run the solution and read the debrief")}
-                disabled={is_busy}
-                data-testid="lesson-skip"
-                onclick={page.callback(LessonEvent::Skip)}
-            >
-                { say("Give up") }
-            </button>
+            { button("lesson-skip", say("Give up")).key("skip").class("borderless")
+                .title(say("Run the solution and read the debrief")).disabled(is_busy)
+                .on_click(page.callback(LessonEvent::Skip)) }
         </>
     }
 }

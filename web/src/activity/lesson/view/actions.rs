@@ -13,6 +13,7 @@ use crate::session::diagram::{Walkthrough, WalkthroughEvent};
 use crate::session::handle::Request;
 use crate::session::replay::ReplayEvent;
 use crate::views::diagram::choices::process_action_texts;
+use crate::widgets::button::button;
 use crate::widgets::icons::Icon;
 use crate::widgets::player::{Button, Command, Listing, Player, Position};
 use crate::widgets::render_if;
@@ -61,15 +62,14 @@ fn render_lead(props: &Props, step: &LessonStep, run: &Run) -> Html {
     let awaits_bet = props.learning.awaits_bet();
     let terminal =
         (props.is_small && is_typed && run.phase == Phase::Open && !awaits_bet).then(|| {
-            page.render_button(
-                say("Open the terminal"),
-                class,
-                "lesson-terminal",
-                Event::Show(Pane::Console),
-            )
+            button("lesson-terminal", say("Open the terminal"))
+                .class(class)
+                .on_click(page.callback(Event::Show(Pane::Console)))
         });
     let lead = lead.map(|label| {
-        page.render_button(label, "primary lead lesson-onward", "lesson-lead", LessonEvent::Lead)
+        button("lesson-lead", label)
+            .class("primary lead lesson-onward")
+            .on_click(page.callback(LessonEvent::Lead))
     });
     lead.into_iter().chain(terminal).collect()
 }
@@ -175,9 +175,8 @@ pub(super) fn render_steps(props: &Props) -> Html {
             <h3>{ say("What happened") }</h3>
             <ol class="player-steps">{ steps.clone() }</ol>
             if props.walkthrough.as_ref().is_some_and(|it| !it.is_at_last_step()) {
-                <button class="link-like" data-testid="lesson-outcome" onclick={to_outcome}>
-                    { say("Show the result") }
-                </button>
+                { button("lesson-outcome", say("Show the result")).class("link-like")
+                    .on_click(to_outcome) }
             }
         </div>
     }
@@ -195,17 +194,18 @@ pub(super) fn render_watch_again(props: &Props, run: &Run) -> Html {
     };
     match learning.question(run) {
         // A presentation has no buttons for a walkthrough.
-        Some(question) if props.is_presenting => page.render_button(
-            say("Show why, step by step"),
-            "link-like show-why",
-            "lesson-why",
-            Request::Why(question),
-        ),
-        Some(_) => {
-            page.render_button(label, "link-like show-why", "lesson-why", LessonEvent::WatchAgain)
+        Some(question) if props.is_presenting => {
+            button("lesson-why", say("Show why, step by step"))
+                .class("link-like show-why")
+                .on_click(page.callback(Request::Why(question)))
         }
+        Some(_) => button("lesson-why", label)
+            .class("link-like show-why")
+            .on_click(page.callback(LessonEvent::WatchAgain)),
         None if !props.is_presenting && (has_replay || learning.follows(run)) => {
-            page.render_button(label, "link-like show-why", "lesson-again", LessonEvent::WatchAgain)
+            button("lesson-again", label)
+                .class("link-like show-why")
+                .on_click(page.callback(LessonEvent::WatchAgain))
         }
         None => html! { <span hidden=true /> },
     }
@@ -218,18 +218,12 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
                   testid: &'static str,
                   disabled: bool,
                   event: LessonEvent| {
-        html! {
-            <button
-                    key={testid}
-                    class={if testid == "lesson-hint" { "hint-button" } else { "borderless" }}
-                    {title}
-                {disabled}
-                data-testid={testid}
-                onclick={props.page.callback(event)}
-            >
-                { text }
-            </button>
-        }
+        button(testid, text)
+            .key(testid)
+            .class(if testid == "lesson-hint" { "hint-button" } else { "borderless" })
+            .title(title)
+            .disabled(disabled)
+            .on_click(props.page.callback(event))
     };
     let reset = render_reset_button(&props.page, say("Reset step"));
     if !props.learning.allows_help() {
@@ -248,13 +242,11 @@ fn render_help(props: &Props, step: &LessonStep, run: &Run) -> Html {
             LessonEvent::Hint,
         )
     } else if is_presentable {
-        props.page.render_button(
-            say("Present"),
-            // A small screen leads to the terminal first.
-            if props.is_small { "hint-button" } else { "primary hint-button" },
-            "lesson-present",
-            PageRequest::Present,
-        )
+        // A small screen leads to the terminal first.
+        let class = if props.is_small { "hint-button" } else { "primary hint-button" };
+        button("lesson-present", say("Present"))
+            .class(class)
+            .on_click(props.page.callback(PageRequest::Present))
     } else {
         html! { <span key="no-hints" hidden=true /> }
     };

@@ -4,11 +4,13 @@ use super::Props;
 use super::prose::render_blocks;
 use super::question::QuestionView;
 use crate::activity::learner::progress::StepOutcome;
+use crate::activity::lesson::slides::Slide;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{localised_card_text, timed};
 use crate::browser::language;
 use crate::browser::language::{fill, say};
 use crate::browser::site::Embed;
+use crate::widgets::button::button;
 use crate::widgets::text::render_translated;
 use frame::{Block, Chapter, Inline, Lesson, Question};
 use yew::prelude::*;
@@ -20,8 +22,7 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
     let is_summary = learning.is_quiz_answered()
         && (!props.is_presenting || lesson.quiz.is_empty() || learning.run.is_revealed);
     let open = learning.answers.iter().take_while(|it| it.is_some()).count();
-    let shows_answer =
-        learning.run.presentation.slide == crate::activity::lesson::slides::Slide::Conclusion;
+    let shows_answer = learning.run.presentation.slide == Slide::Conclusion;
     let shown = open.saturating_sub(usize::from(shows_answer || learning.is_quiz_answered()));
     let is_hidden = |at| props.is_presenting && (is_summary || at != shown);
     let question = |(at, question): (usize, &Question)| {
@@ -62,12 +63,7 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
         <>
             <h2 tabindex="-1" hidden={has_questions && props.slide.is_some()} data-testid="lesson-title">{ title }</h2>
             { for lesson.quiz.iter().enumerate().map(question) }
-            <section
-                class="finish"
-                tabindex="-1"
-                hidden={!is_summary}
-                data-testid="lesson-finish"
-            >
+            <section class="finish" tabindex="-1" hidden={!is_summary} data-testid="lesson-finish">
                 if !props.is_presenting {
                     <span class="finish-mark" aria-hidden="true">{ "\u{2713}" }</span>
                     <h3>{ say("Lesson complete") }</h3>
@@ -130,5 +126,7 @@ pub(crate) fn render_actions(props: &Props) -> Html {
             fill("Next lesson: {0}", &[&title]).into()
         }
     };
-    props.page.render_button(label, class, "lesson-following", LessonEvent::OpenFollowing)
+    button("lesson-following", label)
+        .class(class)
+        .on_click(props.page.callback(LessonEvent::OpenFollowing))
 }

@@ -4,6 +4,7 @@ use super::prose::render_blocks;
 use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::update::LessonEvent;
 use crate::browser::language::say;
+use crate::widgets::button::button;
 use practice::Condition;
 use yew::prelude::*;
 
@@ -21,12 +22,8 @@ pub(crate) fn render_condition(
                 <div {key} class="dead-end" data-testid="lesson-dead-end">
                     <h3>{ say("This step can no longer be finished") }</h3>
                     { text }
-                    { page.render_button(
-                        say("Reset step"),
-                        "primary",
-                        "dead-end-reset",
-                        LessonEvent::ResetStep,
-                    ) }
+                    { button("dead-end-reset", say("Reset step")).class("primary")
+                        .on_click(page.callback(LessonEvent::ResetStep)) }
                 </div>
             }
         } else {

@@ -5,9 +5,11 @@ use crate::activity::lesson::Run;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::activity::workbench::terminal::TerminalEvent;
+use crate::browser::dom::element_by_selector;
 use crate::browser::files::copy_or_select;
 use crate::browser::language::{fill, say};
-use crate::widgets::menu::{render_item, render_menu};
+use crate::widgets::button::button;
+use crate::widgets::menu::render_menu;
 use crate::widgets::render_if;
 use frame::{Block, Lesson, LessonStep};
 use yew::prelude::*;
@@ -19,12 +21,12 @@ pub(super) fn render(props: &Props, lesson: &Lesson, run: &Run) -> Html {
         lesson.steps.iter().enumerate().take(reached + 1).filter(|it| it.0 != run.step_index);
     let go_to = |(at, step): (usize, &LessonStep)| {
         let label = fill("Step {0}: {1}", &[&(at + 1), &step.title]);
-        render_item("lesson-mark", label.into(), page.callback(LessonEvent::Read(at)))
+        button("lesson-mark", label).on_click(page.callback(LessonEvent::Read(at)))
     };
     let step = lesson.steps.get(run.step_index);
     let has_notes = learning.allows_help() && step.is_some_and(|it| !it.notes.is_empty());
     let unfold =
-        |testid, label| render_item(testid, label, page.callback(LessonEvent::Unfold(true)));
+        |testid, label| button(testid, label).on_click(page.callback(LessonEvent::Unfold(true)));
     let can_unfold = step.is_some() && !run.is_unfolded && learning.reading.is_none();
 
     let items = html! {
@@ -34,12 +36,15 @@ pub(super) fn render(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                 { render_if(can_unfold, || unfold("lesson-whole", say("Read the whole step"))) }
                 { render_if(can_unfold && has_notes, || unfold("lesson-notes", say("Speaker notes"))) }
                 { render_copy_item(props, step) }
-                { render_item("lesson-reset", say("Restart lesson"), page.callback(LessonEvent::ResetLesson)) }
+                { button("lesson-reset", say("Restart lesson"))
+                    .on_click(page.callback(LessonEvent::ResetLesson)) }
                 { render_if(learning.allows_help(), || {
-                    render_item("lesson-print", say("Print handout"), Callback::from(|_| print_page()))
+                    button("lesson-print", say("Print handout"))
+                        .on_click(Callback::from(|_| print_page()))
                 }) }
                 { render_if(learning.assigned_item().is_none(), || {
-                    render_item("lesson-slides", say("Print slides"), page.callback(PageEvent::Open(Dialog::Slides)))
+                    button("lesson-slides", say("Print slides"))
+                        .on_click(page.callback(PageEvent::Open(Dialog::Slides)))
                 }) }
             </div>
         </>
@@ -57,10 +62,9 @@ fn render_copy_item(props: &Props, step: Option<&LessonStep>) -> Html {
     render_if(!text.is_empty(), || {
         let copy = Callback::from(move |event: MouseEvent| {
             let page = page.clone();
-            let shown =
-                crate::browser::dom::element_by_selector(".task .code-box pre").map(Into::into);
+            let shown = element_by_selector(".task .code-box pre").map(Into::into);
             copy_or_select(&text, shown, &event, move |it| page.send(TerminalEvent::Announce(it)));
         });
-        render_item("lesson-copy", say("Copy the commands"), copy)
+        button("lesson-copy", say("Copy the commands")).on_click(copy)
     })
 }

@@ -19,18 +19,21 @@ use crate::activity::guide::setup::{SetupProgress, render_progress_bar};
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::learner::Learner;
 use crate::activity::learner::progress::StepOutcome;
+use crate::activity::lesson::exam::view::render_exam;
+use crate::activity::lesson::view::end::{render_actions, render_content};
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::library::{self, Library};
 use crate::browser::language::{fill, say};
 use crate::browser::site::Embed;
 use crate::session::branches::Branches;
 use crate::session::diagram::Walkthrough;
-use crate::widgets::ByIdentity;
-use crate::widgets::render_if;
+use crate::widgets::button::button;
 use crate::widgets::reveal::use_reveal;
+use crate::widgets::{ByIdentity, render_if, use_watch};
 use actions::render_step_actions;
 use draw::library::Category;
 use frame::{Lesson, LessonCard, LessonStep};
+use gloo::utils::window;
 use recap::{recalled_lesson, render_recap};
 use std::rc::Rc;
 use step::render_step;
@@ -85,12 +88,9 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
     let needs_library = lesson.is_some_and(|lesson| {
         run.step_index + 1 >= lesson.steps.len() || recalled_lesson(props, &run).is_some()
     });
-    use_effect_with(needs_library, {
-        let page = page.clone();
-        move |needs_library| {
-            if *needs_library {
-                page.send(PageRequest::Load(library::CONTENTS));
-            }
+    use_watch(needs_library, page.clone(), move |needs_library, page| {
+        if *needs_library {
+            page.send(PageRequest::Load(library::CONTENTS));
         }
     });
     let watched = props.walkthrough.as_ref().map_or(0, |it| it.at + 1);
@@ -102,16 +102,12 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
         _ if is_hidden => html! { <div key="closed" /> },
         Some(lesson) => match learning.category() {
             Category::Incidents => incident::render_incident(props, lesson, &run, &scroller),
-            Category::Exams => {
-                crate::activity::lesson::exam::view::render_exam(props, lesson, &run)
-            }
+            Category::Exams => render_exam(props, lesson, &run),
             _ => render_lesson(props, lesson, &run, &scroller),
         },
-        None => {
-            html! {
-                <div key="loading" class="lesson-head">{ render_progress_bar(props.setup) }</div>
-            }
-        }
+        None => html! {
+            <div key="loading" class="lesson-head">{ render_progress_bar(props.setup) }</div>
+        },
     };
     let class = classes!(
         "pane",
@@ -175,13 +171,10 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
     let (content, actions) = match step {
         Some(step) if props.learning.reading.is_some() => {
             let place = format_step_position(lesson, props.learning.run.step_index);
-            let text = fill("Continue: {0}", &[&place]).into();
-            let back = props.page.render_button(
-                text,
-                "primary wide",
-                "lesson-return",
-                LessonEvent::Continue,
-            );
+            let text = fill("Continue: {0}", &[&place]);
+            let back = button("lesson-return", text)
+                .class("primary wide")
+                .on_click(props.page.callback(LessonEvent::Continue));
             (render_step(props, lesson, step, run), back)
         }
         Some(step) => {
@@ -190,10 +183,8 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
         None => {
             let is_unready = matches!(run.phase, Phase::Preparing | Phase::Failed(_));
             let reset = is_unready.then(|| render_reset_button(&props.page, say("Reset step")));
-            let actions = [crate::activity::lesson::view::end::render_actions(props)]
-                .into_iter()
-                .chain(reset);
-            (crate::activity::lesson::view::end::render_content(props, lesson), actions.collect())
+            let actions = [render_actions(props)].into_iter().chain(reset);
+            (render_content(props, lesson), actions.collect())
         }
     };
     let phase = StepPhase::of(run, props.onward);
@@ -246,12 +237,8 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
                 data-on-copy={props.learning.demo_run.is_some().to_string()}
             >
                 <span>{ say("Show me ran on a copy of your cluster.") }</span>
-                { props.page.render_button(
-                    say("Back to my cluster"),
-                    "",
-                    "lesson-back",
-                    LessonEvent::EndSolution,
-                ) }
+                { button("lesson-back", say("Back to my cluster"))
+                    .on_click(props.page.callback(LessonEvent::EndSolution)) }
             </p>
             <p
                 class="callout"
@@ -261,7 +248,8 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
             >
                 <span>{ say("You have left the script.") }</span>
                 if !props.is_presenting {
-                    { props.page.render_button(say("Return to it"), "", "lesson-script", LessonEvent::ReturnToScript) }
+                    { button("lesson-script", say("Return to it"))
+                        .on_click(props.page.callback(LessonEvent::ReturnToScript)) }
                 }
             </p>
             <p class="callout" role="status" hidden={!props.learning.has_returned || props.is_presenting}>
@@ -339,22 +327,14 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
 
 /// Never disabled, because it is the way out of every state.
 pub(crate) fn render_reset_button(page: &ActivityHandle, label: AttrValue) -> Html {
-    html! {
-        <button
-            key="lesson-reset-step"
-            class="borderless"
-            title={say("Start this step again on a fresh cluster")}
-            data-testid="lesson-reset-step"
-            onclick={page.callback(LessonEvent::ResetStep)}
-        >
-            { label }
-        </button>
-    }
+    button("lesson-reset-step", label)
+        .key("lesson-reset-step")
+        .class("borderless")
+        .title(say("Start this step again on a fresh cluster"))
+        .on_click(page.callback(LessonEvent::ResetStep))
 }
 
 pub(crate) fn print_page() {
-    if let Some(window) = web_sys::window() {
-        // The browser reports printing problems itself.
-        let _ = window.print();
-    }
+    // The browser reports printing problems itself.
+    let _ = window().print();
 }

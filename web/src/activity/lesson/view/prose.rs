@@ -7,6 +7,7 @@ use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::say;
 use crate::views::{Tab, View};
+use crate::widgets::button::button;
 use crate::widgets::text::render_command_line as whole_words;
 use frame::{Alignment, Block, Inline};
 use yew::prelude::*;
@@ -51,9 +52,7 @@ fn render_view_link(page: &ActivityHandle, inline: &Inline) -> Option<Html> {
             page.send(event);
         }
     };
-    Some(
-        html! { <button class="link-like view-link" data-testid="view-link" {onclick}>{ name }</button> },
-    )
+    Some(button("view-link", name).class("link-like view-link").on_click(onclick))
 }
 
 fn render_block(page: &ActivityHandle, lang: &AttrValue, at: usize, block: &Block) -> Html {
@@ -131,14 +130,8 @@ pub(super) fn render_command(page: &ActivityHandle, at: usize, lines: &[String])
             <pre translate="no" tabindex={(text.len() > LONG_COMMAND_BYTES).then_some("0")}>
                 { for lines.iter().map(|line| html! { <span>{ whole_words(line) }{ "\n" }</span> }) }
             </pre>
-            <button
-                class="link-like"
-                title={say("Run it in the terminal")}
-                data-testid="run-command"
-                onclick={run}
-            >
-                { say("Run") }
-            </button>
+            { button("run-command", say("Run")).class("link-like")
+                .title(say("Run it in the terminal")).on_click(run) }
             </div>
     }
 }

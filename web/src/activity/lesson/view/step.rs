@@ -15,9 +15,9 @@ use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{Phase, Run, timed};
 use crate::browser::language::{fill, say};
 use crate::session::handle::Request;
-use crate::widgets::goals;
-use crate::widgets::render_if;
+use crate::widgets::button::button;
 use crate::widgets::text::render_command_line;
+use crate::widgets::{goals, render_if};
 use frame::{Action, GoalView, Lesson, LessonStep, Question};
 use yew::prelude::*;
 
@@ -338,15 +338,9 @@ impl StepView<'_> {
         html! {
             <p class="folded-step" hidden={is_hidden}>
                 <span hidden={bet.is_none()} data-testid="lesson-bet">{ say("Your bet:") }{ " " }{ bet.clone() }</span>
-                <button
-                    class="link-like"
-                    hidden={label.is_empty()}
-                    aria-expanded={run.is_unfolded.to_string()}
-                    data-testid="lesson-unfold"
-                    onclick={props.page.callback(LessonEvent::Unfold(!run.is_unfolded))}
-                >
-                    { label.clone() }
-                </button>
+                { button("lesson-unfold", label.clone()).class("link-like").hidden(label.is_empty())
+                    .with("aria-expanded", run.is_unfolded.to_string())
+                    .on_click(props.page.callback(LessonEvent::Unfold(!run.is_unfolded))) }
             </p>
         }
     }
@@ -383,12 +377,8 @@ fn render_pending_experiment(
             { for question.map(|it| render_blocks(&props.page, lang, &it.text)) }
             { for offer.map(|lines| render_command(&props.page, 0, lines)) }
             if offers_copy {
-                { props.page.render_button(
-                    say("Show me on a copy of the cluster"),
-                    "",
-                    "predict-show",
-                    LessonEvent::ShowSolution,
-                ) }
+                { button("predict-show", say("Show me on a copy of the cluster"))
+                    .on_click(props.page.callback(LessonEvent::ShowSolution)) }
             }
         </div>
     }

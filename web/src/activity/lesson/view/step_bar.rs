@@ -10,6 +10,7 @@ use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::browser::dom::keep_focus;
 use crate::browser::language::say;
+use crate::widgets::button::{button, plain_button};
 use draw::library::Category;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -34,13 +35,9 @@ pub(crate) fn StepBar(props: &Props) -> Html {
     if learning.category() != Category::Lessons {
         return html! {
             <div class="onward" onmousedown={keep_focus}>
-                <button
-                    class="link-like"
-                    data-testid="onward-read"
-                    onclick={page.callback(Event::Show(Pane::Lesson))}
-                >
-                    { say(if run.phase == Phase::Passed { "Read the debrief" } else { "Show the whole task" }) }
-                </button>
+                { button("onward-read",
+                    say(if run.phase == Phase::Passed { "Read the debrief" } else { "Show the whole task" }))
+                    .class("link-like").on_click(page.callback(Event::Show(Pane::Lesson))) }
             </div>
         };
     }
@@ -60,16 +57,12 @@ pub(crate) fn StepBar(props: &Props) -> Html {
                 { render_onward(page, ["onward"; 2], *onward, onward_label(None, *onward, lesson, &run)) }
 
             } else if learning.demo_run.is_none() && run.phase != Phase::Open {
-                { page.render_button(say("Reset step"), "", "onward-reset", LessonEvent::ResetStep) }
+                { button("onward-reset", say("Reset step"))
+                    .on_click(page.callback(LessonEvent::ResetStep)) }
             } else {
-                <button
-                    key="hint"
-                    hidden={!learning.allows_help()}
-                    disabled={hints == 0 || run.phase != Phase::Open}
-                    onclick={page.callback(LessonEvent::Hint)}
-                >
-                    { say("Hint") }
-                </button>
+                { plain_button(say("Hint")).key("hint").hidden(!learning.allows_help())
+                    .disabled(hints == 0 || run.phase != Phase::Open)
+                    .on_click(page.callback(LessonEvent::Hint)) }
             }
         </div>
     }

@@ -6,6 +6,7 @@ use crate::activity::handle::ActivityHandle;
 use crate::activity::link::Link;
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::link_field::LinkField;
 use draw::whiteboard::{answer, ask, describe_possibility, first_unsafe_entry};
@@ -63,13 +64,11 @@ pub(super) fn SidePane(props: &Props) -> Html {
     };
     let body = match (&props.answers, props.side) {
         (None, _) => html! { <p class="muted">{ say("Correct the text to see the answers.") }</p> },
-        (_, Side::Hidden) => {
-            html! {
-                <p class="muted">
-                    { say("Can this happen? Who can win the next election? Which entries can never be lost?") }
-                </p>
-            }
-        }
+        (_, Side::Hidden) => html! {
+            <p class="muted">
+                { say("Can this happen? Who can win the next election? Which entries can never be lost?") }
+            </p>
+        },
         (Some(answers), Side::Questions) => render_questions(props, answers, &chosen),
         (Some(answers), Side::Answers) => {
             let kinds = kinds(answers, props.selected);
@@ -91,13 +90,8 @@ pub(super) fn SidePane(props: &Props) -> Html {
         <section class="pane whiteboard-side" aria-label={title.clone()}>
             <div class="board-head">
                 <h2>{ title }</h2>
-                <button
-                    class="borderless"
-                    data-testid="whiteboard-hide"
-                    onclick={props.set_side.reform(move |_| next)}
-                >
-                    { switch }
-                </button>
+                { button("whiteboard-hide", switch).class("borderless")
+                    .on_click(props.set_side.reform(move |_| next)) }
             </div>
             <div class="whiteboard-answers" tabindex="0" data-testid="whiteboard-answers">
                 { body }
@@ -162,15 +156,7 @@ fn render_show_button(
         None => (fill("Show how, in {0}", &[&moves]), "whiteboard-show-history"),
     };
     let id = Question { kind: Kind::Show(goal), logs: answers.logs.clone() }.to_id();
-    html! {
-        <button
-            hidden={plan.moves.is_empty()}
-            data-testid={testid}
-            onclick={page.callback(Link::Puzzle(id))}
-        >
-            { text }
-        </button>
-    }
+    button(testid, text).hidden(plan.moves.is_empty()).on_click(page.callback(Link::Puzzle(id)))
 }
 
 fn render_questions(props: &Props, answers: &Answers, chosen: &UseStateHandle<usize>) -> Html {
@@ -226,13 +212,8 @@ fn render_questions(props: &Props, answers: &Answers, chosen: &UseStateHandle<us
                 </div>
             }) }
             <div class="verbs">
-                <button data-testid="question-assign" onclick={assign}>{ say("Assign") }</button>
-                <button
-                    data-testid="question-try"
-                    onclick={page.callback(Link::Puzzle(id))}
-                >
-                    { say("Try it") }
-                </button>
+                { button("question-assign", say("Assign")).on_click(assign) }
+                { button("question-try", say("Try it")).on_click(page.callback(Link::Puzzle(id))) }
             </div>
         </div>
     }

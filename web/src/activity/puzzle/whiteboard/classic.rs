@@ -6,6 +6,7 @@ use super::show::Props;
 use crate::browser::language::{current_language, fill, say};
 use crate::views::board::BoardRoot;
 use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::figure::StepPicture;
 use draw::classics;
 use frame::board::whiteboard::Classic;
@@ -40,9 +41,8 @@ pub(super) fn render(props: &Props, scene: Classic) -> Html {
                 </div>
                 <div class="whiteboard-foot">
                     { render_player(page, puzzle, board) }
-                    <button data-testid="whiteboard-moves" onclick={props.open_board.clone()}>
-                        { say("Make your own moves") }
-                    </button>
+                    { button("whiteboard-moves", say("Make your own moves"))
+                        .on_click(props.open_board.clone()) }
                     <span class="chip" hidden={!is_followed}>
                         { fill("Step {0} of {1}", &[&(done + 1), &(count + 1)]) }
                     </span>

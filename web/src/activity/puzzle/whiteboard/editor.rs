@@ -5,18 +5,20 @@ use super::grid::{Grid, Place};
 use super::{link_to, render_head};
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::link::Link;
+use crate::browser::dom::field_value;
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::storage::Stores;
+use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::link_field::LinkField;
 use crate::widgets::menu::render_menu;
 use crate::widgets::player::{Button, Command, Player, Position};
+use crate::widgets::use_watch;
 use draw::whiteboard::EXAMPLES;
 use frame::MEMBERS_MAX;
 use frame::board::Sentence;
 use frame::board::whiteboard::{Answers, Kind, Log, Logs, Question, TERM_MAX};
 use std::rc::Rc;
-use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
 const HIDDEN_KEY: &str = "etcd-lab.whiteboard.hidden";
@@ -171,12 +173,10 @@ pub(super) fn Whiteboard(Props { page }: &Props) -> Html {
     let presented = (*wanted_answer).min(answer_count - 1);
     let reading = drawing.logs.to_labelled_text();
     let encoded = reading.replace(" / ", "/").replace(' ', ",");
-    use_effect_with(drawing.error.is_none().then(|| encoded.clone()), {
-        let page = page.clone();
-        move |encoded| {
-            if let Some(encoded) = encoded {
-                page.send(PageRequest::StoreLogs(encoded.clone()));
-            }
+    let watched = drawing.error.is_none().then(|| encoded.clone());
+    use_watch(watched, page.clone(), move |encoded, page| {
+        if let Some(encoded) = encoded {
+            page.send(PageRequest::StoreLogs(encoded.clone()));
         }
     });
     let dispatcher = drawing.dispatcher();
@@ -203,9 +203,7 @@ pub(super) fn Whiteboard(Props { page }: &Props) -> Html {
         selected: drawing.selected,
         select: Some(edit.reform(Edit::Select)),
     };
-    let oninput = edit.reform(|event: InputEvent| {
-        Edit::Type(event.target_unchecked_into::<HtmlTextAreaElement>().value())
-    });
+    let oninput = edit.reform(|event: InputEvent| Edit::Type(field_value(&event)));
     let id = Question { kind: Kind::Play(None), logs: drawing.logs.clone() }.to_id();
     let error = drawing.error.as_ref().map(|it| current_language().translate(it));
     let link = link_to(&format!("logs={encoded}"));
@@ -293,22 +291,13 @@ pub(super) fn Whiteboard(Props { page }: &Props) -> Html {
                         { render_reveal(Position { step: Some(step), count: 1 + answer_count }, &show_step) }
                     }
                     if is_alone {
-                        <button
-                            class="primary"
-                            disabled={!is_possible || error.is_some()}
-                            title={say("Real members start with exactly these logs")}
-                            data-testid="whiteboard-play"
-                            onclick={page.callback(Link::Puzzle(id))}
-                        >
-                            { say("Play from here") }
-                        </button>
-                        <button
-                            disabled={error.is_some()}
-                            data-testid="whiteboard-make"
-                            onclick={set_side.reform(|_| Side::Questions)}
-                        >
-                            { say("Make it a question") }
-                        </button>
+                        { button("whiteboard-play", say("Play from here")).class("primary")
+                            .title(say("Real members start with exactly these logs"))
+                            .disabled(!is_possible || error.is_some())
+                            .on_click(page.callback(Link::Puzzle(id))) }
+                        { button("whiteboard-make", say("Make it a question"))
+                            .disabled(error.is_some())
+                            .on_click(set_side.reform(|_| Side::Questions)) }
                         if error.is_none() {
                             <LinkField
                                 key={link.clone()}
@@ -345,37 +334,14 @@ fn render_reveal(position: Position, show_step: &Callback<usize>) -> Html {
 
 /// The buttons that change the selected entry or member.
 fn render_tools(drawing: &Drawing, edit: &Callback<Edit>) -> Html {
-    let button = |text: AttrValue, testid: &'static str, action: Edit, is_offered: bool| {
-        html! {
-            <button
-                hidden={!is_offered}
-                data-testid={testid}
-                onclick={edit.reform(move |_| action.clone())}
-            >
-                { text }
-            </button>
-        }
-    };
     let stepper = |text: String, testid: &str, action: fn(i64) -> Edit, is_offered: bool| {
         html! {
             <span role="group" aria-label={text.clone()} hidden={!is_offered}>
-                <button
-                    class="square"
-                    aria-label={say("Lower")}
-                    data-testid={format!("{testid}-down")}
-                    onclick={edit.reform(move |_| action(-1))}
-                >
-                    { "\u{2212}" }
-                </button>
+                { button(format!("{testid}-down"), "\u{2212}").class("square").label(say("Lower"))
+                    .on_click(edit.reform(move |_| action(-1))) }
                 { text }
-                <button
-                    class="square"
-                    aria-label={say("Raise")}
-                    data-testid={format!("{testid}-up")}
-                    onclick={edit.reform(move |_| action(1))}
-                >
-                    { "+" }
-                </button>
+                { button(format!("{testid}-up"), "+").class("square").label(say("Raise"))
+                    .on_click(edit.reform(move |_| action(1))) }
             </span>
         }
     };
@@ -393,22 +359,18 @@ fn render_tools(drawing: &Drawing, edit: &Callback<Edit>) -> Html {
                 <b>{ title }</b>
                 { stepper(fill("term {0}", &[&term]), "whiteboard-term", Edit::Term, true) }
                 { stepper(fill("commit {0}", &[&log.commit]), "whiteboard-commit", Edit::Commit, is_member) }
-                <button
-                    hidden={!is_member}
-                    aria-pressed={log.is_leader.to_string()}
-                    data-testid="whiteboard-leader"
-                    onclick={edit.reform(|_| Edit::ToggleLeader)}
-                >
-                    { say("Leader") }
-                </button>
-                { button(remove, "whiteboard-remove", Edit::Remove, !is_member || logs.0.len() > 1) }
+                { button("whiteboard-leader", say("Leader")).pressed(log.is_leader)
+                    .hidden(!is_member).on_click(edit.reform(|_| Edit::ToggleLeader)) }
+                { button("whiteboard-remove", remove).hidden(is_member && logs.0.len() <= 1)
+                    .on_click(edit.reform(|_| Edit::Remove)) }
             </>
         }
     });
     html! {
         <div class="whiteboard-tools">
             <div>{ tools }</div>
-            { button(say("Add a member"), "whiteboard-add", Edit::AddMember, logs.0.len() < MEMBERS_MAX as usize) }
+            { button("whiteboard-add", say("Add a member")).hidden(logs.0.len() >= MEMBERS_MAX as usize)
+                .on_click(edit.reform(|_| Edit::AddMember)) }
         </div>
     }
 }

@@ -15,6 +15,7 @@ pub(crate) mod show;
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::browser::language::{current_language, fill, say};
 use crate::session::params::WHITEBOARD;
+use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::on_demand::{split_point, use_on_demand};
 use crate::widgets::save_picture::render_picture_menu;
@@ -84,7 +85,8 @@ fn render_head(page: &ActivityHandle, title: AttrValue, tools: Html) -> Html {
             <h2>{ title }</h2>
             <>{ tools }</>
             { render_picture_menu("whiteboard") }
-            { page.render_button(say("Present"), "borderless", "whiteboard-present", PageRequest::Present) }
+            { button("whiteboard-present", say("Present")).class("borderless")
+                .on_click(page.callback(PageRequest::Present)) }
         </div>
     };
     render_extra(Extra::SelfStudy, head)

@@ -5,23 +5,18 @@ use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::puzzle::update::{NO, PuzzleEvent};
 use crate::browser::language::{current_language, say};
 use crate::views::board::BoardEvent;
+use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, render_extra};
-use crate::widgets::player;
 use crate::widgets::player::{Button, Player, Position};
+use crate::widgets::{callback, player};
 use frame::board::whiteboard::{Answers, Goal, Logs};
 use frame::board::{Board, Move, Puzzle};
 use yew::prelude::*;
 
 pub(crate) fn render_back_button(page: &ActivityHandle, logs: &Logs) -> Html {
     let logs = logs.clone();
-    html! {
-        <button
-            data-testid="whiteboard-back"
-            onclick={page.callback(PuzzleEvent::Draw(logs))}
-        >
-            { say("Back to the whiteboard") }
-        </button>
-    }
+    button("whiteboard-back", say("Back to the whiteboard"))
+        .on_click(page.callback(PuzzleEvent::Draw(logs)))
 }
 
 /// The answer, and a button for each of its moves in turn.
@@ -102,43 +97,32 @@ pub(crate) struct ClaimProps {
 #[component]
 pub(crate) fn ImpossibleClaim(props: &ClaimProps) -> Html {
     let was_right = use_state_eq(|| None::<bool>);
-    let onclick = {
-        let logs = props.logs.clone();
-        let goal = props.goal;
-        let was_right = was_right.setter();
-        let page = props.page.clone();
-        Callback::from(move |_: MouseEvent| {
+    let onclick = callback!(
+        [logs = props.logs, goal = props.goal, was_right = was_right.setter(), page = props.page],
+        move |_: MouseEvent| {
             let is_right = !Answers::new(&logs).is_possible(goal);
             was_right.set(Some(is_right));
             page.send(PuzzleEvent::Answered(vec![NO], Some(is_right)));
-        })
-    };
+        }
+    );
     match *was_right {
-        None => {
-            html! {
-                <p>
-                    <button data-testid="puzzle-impossible" {onclick}>
-                        { say("It is impossible") }
-                    </button>
+        None => html! {
+            <p>
+                { button("puzzle-impossible", say("It is impossible")).on_click(onclick) }
+            </p>
+        },
+        Some(false) => html! {
+            <p class="callout warn" data-testid="puzzle-possible">
+                { say("It is possible. Look for the moves.") }
+            </p>
+        },
+        Some(true) => html! {
+            <div>
+                <p class="puzzle-won" data-testid="puzzle-won">
+                    { say("✓ Solved: you have found the answer") }
                 </p>
-            }
-        }
-        Some(false) => {
-            html! {
-                <p class="callout warn" data-testid="puzzle-possible">
-                    { say("It is possible. Look for the moves.") }
-                </p>
-            }
-        }
-        Some(true) => {
-            html! {
-                <div>
-                    <p class="puzzle-won" data-testid="puzzle-won">
-                        { say("✓ Solved: you have found the answer") }
-                    </p>
-                    <p>{ &props.explanation }</p>
-                </div>
-            }
-        }
+                <p>{ &props.explanation }</p>
+            </div>
+        },
     }
 }

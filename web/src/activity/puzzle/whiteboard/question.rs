@@ -8,6 +8,7 @@ use crate::activity::learner::progress::StepOutcome;
 use crate::activity::puzzle::update::PuzzleEvent;
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::random_seed;
+use crate::widgets::button::{button, plain_button};
 use draw::whiteboard::{answer, options};
 use frame::board::whiteboard::{Answers, Kind, LEVELS, Question, generate};
 use yew::prelude::*;
@@ -52,17 +53,12 @@ fn Sheet(props: &SheetProps) -> Html {
             result.set(None);
         };
         let class = (is_shown && right.contains(&at)).then_some("right");
-        html! {
-            <button
-                {class}
-                disabled={is_shown}
-                aria-pressed={chosen.contains(&at).to_string()}
-                data-option={at.to_string()}
-                {onclick}
-            >
-                { text }
-            </button>
-        }
+        plain_button(text)
+            .class(class)
+            .pressed(chosen.contains(&at))
+            .disabled(is_shown)
+            .with("data-option", at.to_string())
+            .on_click(onclick)
     };
     let finish = |event: PuzzleEvent, is_right: Option<bool>, shows: bool| {
         let result = result.setter();
@@ -122,30 +118,15 @@ fn Sheet(props: &SheetProps) -> Html {
                 </div>
             </div>
             <div class="whiteboard-foot">
-                <button
-                    class="primary"
-                    hidden={is_shown}
-                    disabled={chosen.is_empty() || result.is_some()}
-                    data-testid="question-check"
-                    onclick={finish(answered, is_right, is_right != Some(false) || !props.allows_retry)}
-                >
-                    { say("Check") }
-                </button>
-                <button
-                    hidden={is_shown || !props.allows_help || !*has_tried}
-                    data-testid="question-reveal"
-                    onclick={finish(PuzzleEvent::GaveUp, Some(false), true)}
-                >
-                    { say("Show the answer") }
-                </button>
+                { button("question-check", say("Check")).class("primary").hidden(is_shown)
+                    .disabled(chosen.is_empty() || result.is_some())
+                    .on_click(finish(answered, is_right, is_right != Some(false) || !props.allows_retry)) }
+                { button("question-reveal", say("Show the answer"))
+                    .hidden(is_shown || !props.allows_help || !*has_tried)
+                    .on_click(finish(PuzzleEvent::GaveUp, Some(false), true)) }
                 <>{ props.children.clone() }</>
-                <button
-                    hidden={!is_shown}
-                    data-testid="question-whiteboard"
-                    onclick={page.callback(PuzzleEvent::Draw(logs))}
-                >
-                    { say("Open on the whiteboard") }
-                </button>
+                { button("question-whiteboard", say("Open on the whiteboard")).hidden(!is_shown)
+                    .on_click(page.callback(PuzzleEvent::Draw(logs))) }
             </div>
         </section>
     }
@@ -235,14 +216,8 @@ pub(super) fn Drill(DrillProps { page }: &DrillProps) -> Html {
             allows_retry=false
             on_answer={set.reform(move |event| round.answered(matches!(event, PuzzleEvent::Answered(_, Some(true)))))}
         >
-            <button
-                class="primary"
-                hidden={!round.is_answered}
-                data-testid="question-next"
-                onclick={set.reform(move |_| round.next())}
-            >
-                { say("Next question") }
-            </button>
+            { button("question-next", say("Next question")).class("primary")
+                .hidden(!round.is_answered).on_click(set.reform(move |_| round.next())) }
             <span class={classes!("chip", is_done.then_some("good"))} data-testid="question-score">
                 { fill("Level {0} of {1}", &[&(round.level + 1), &LEVELS]) }
                 { " \u{b7} " }

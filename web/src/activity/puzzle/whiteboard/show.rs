@@ -7,6 +7,7 @@ use crate::activity::handle::ActivityHandle;
 use crate::browser::language::{current_language, fill, say};
 use crate::views::board::BoardRoot;
 use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::player::use_step_scroller;
 use frame::board::whiteboard::{Kind, Question};
 use frame::board::{Board, Puzzle};
@@ -73,9 +74,8 @@ fn Show(props: &Props) -> Html {
                 <div class="whiteboard-foot">
                     { render_player(page, puzzle, board) }
                     { render_back_button(page, &question.logs) }
-                    <button data-testid="whiteboard-moves" onclick={props.open_board.clone()}>
-                        { say("Make your own moves") }
-                    </button>
+                    { button("whiteboard-moves", say("Make your own moves"))
+                        .on_click(props.open_board.clone()) }
                 </div>
             </section>
             <section class="pane whiteboard-side" aria-label={say("Moves")}>

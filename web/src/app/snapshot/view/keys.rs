@@ -6,6 +6,7 @@ use crate::browser::files::download;
 use crate::browser::language::{fill, say};
 use crate::views::registry::SelectedValue;
 use crate::views::registry::view::{ExplorerHandle, KeyBrowser, ValueInspector};
+use crate::widgets::button::{button, plain_button};
 use draw::byte_text::display_key;
 use draw::registry::explorer::Node;
 use draw::registry::format_count;
@@ -40,15 +41,7 @@ pub(super) fn render_keys(
     };
     let scope = |with_history: bool, text: AttrValue, testid: &'static str| {
         let onclick = inspection.update_callback(move |it, _| it.show_keys(with_history));
-        html! {
-            <button
-                aria-pressed={(snapshot.with_history == with_history).to_string()}
-                data-testid={testid}
-                {onclick}
-            >
-                { text }
-            </button>
-        }
+        button(testid, text).pressed(snapshot.with_history == with_history).on_click(onclick)
     };
     let hides_deleted_keys = !snapshot.with_history && summary.deleted_keys > 0;
     let no_match = hides_deleted_keys.then(|| {
@@ -163,17 +156,12 @@ fn render_actions(
                     { download_text }
                 </button>
                 if object.is_incomplete && !is_masked {
-                    <button data-testid="snapshot-download-value" onclick={on_download(false)}>
-                        { say("Download value") }
-                    </button>
+                    { button("snapshot-download-value", say("Download value"))
+                        .on_click(on_download(false)) }
                 }
-                <button
-                    hidden={!object.is_secret}
-                    data-testid="snapshot-reveal"
-                    onclick={inspection.update_callback(move |it, _| it.set_secret_revealed(is_masked))}
-                >
-                    { say(if is_masked { "Reveal Secret" } else { "Mask Secret" }) }
-                </button>
+                { button("snapshot-reveal", say(if is_masked { "Reveal Secret" } else { "Mask Secret" }))
+                    .hidden(!object.is_secret)
+                    .on_click(inspection.update_callback(move |it, _| it.set_secret_revealed(is_masked))) }
             </div>
         </>
     }
@@ -207,13 +195,9 @@ fn render_revisions(selection: &Selection, inspection: &SnapshotController) -> H
             <ol class="snapshot-revisions" data-testid="snapshot-revisions">
                 { for selection.revisions.iter().map(item) }
             </ol>
-            <button
-                class="link-like"
-                hidden={!selection.has_more}
-                onclick={inspection.update_callback(|it, _| it.request_revisions())}
-            >
-                { say("Show older revisions") }
-            </button>
+            { plain_button(say("Show older revisions")).class("link-like")
+                .hidden(!selection.has_more)
+                .on_click(inspection.update_callback(|it, _| it.request_revisions())) }
         </>
     }
 }

@@ -12,9 +12,11 @@ use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::handle::ControllerHandle;
 use crate::browser::files::drag_data;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
 use crate::widgets::on_demand::{split_point, use_on_demand};
 use crate::widgets::text::render_code_spans;
+use crate::widgets::{keep, use_watch};
 use bytes::Bytes;
 use draw::snapshot::{describe_failure, describe_problem, etcd_release};
 use draw::wording::format_bytes;
@@ -91,23 +93,16 @@ pub(crate) fn SnapshotExplorer(Props { controller, open, file }: &Props) -> Html
         worker: use_mut_ref(|| None),
         redraw: use_force_update(),
     };
-    use_effect_with(file.clone(), {
-        let inspection = inspection.clone();
-        move |file| inspection.open_file(file.as_ref())
+    use_watch(file.clone(), inspection.clone(), move |file, inspection| {
+        inspection.open_file(file.as_ref())
     });
-    use_effect_with(*open, {
-        let inspection = inspection.clone();
-        move |_| inspection.update(|snapshot| snapshot.set_secret_revealed(false))
+    use_watch(*open, inspection.clone(), move |_, inspection| {
+        inspection.update(|snapshot| snapshot.set_secret_revealed(false))
     });
     let root = use_node_ref();
-    use_effect_with(*open, {
-        let controller = controller.clone();
-        let root = root.clone();
-        move |_| {
-            let dialog = root.cast::<Element>().and_then(|root| root.closest("dialog").ok()?);
-            let listeners = dialog.map(|dialog| accept_drops(&controller, &dialog));
-            move || drop(listeners)
-        }
+    use_watch(*open, (controller.clone(), root.clone()), move |_, (controller, root)| {
+        let dialog = root.cast::<Element>().and_then(|root| root.closest("dialog").ok()?);
+        keep(dialog.map(|dialog| accept_drops(&controller, &dialog)))
     });
     let render = use_on_demand(file.is_some(), load_snapshot_views());
 
@@ -257,12 +252,8 @@ fn render_progress(controller: &ControllerHandle, file: &File, percent: u8) -> H
             <p class="hint">
                 { fill("{0}% of {1}", &[&percent, &format_bytes(file.size() as u64)]) }
             </p>
-            <button
-                data-testid="snapshot-cancel"
-                onclick={move |_| open_explorer(&controller, None)}
-            >
-                { say("Cancel") }
-            </button>
+            { button("snapshot-cancel", say("Cancel"))
+                .on_click(move |_| open_explorer(&controller, None)) }
         </div>
     }
 }
@@ -297,20 +288,10 @@ fn render_toolbar(
     html! {
         <div class="snapshot-toolbar">
             <div class="snapshot-tabs">
-                <button
-                    aria-pressed={(!shows_keys).to_string()}
-                    data-testid="snapshot-tab-overview"
-                    onclick={inspection.update_callback(|it, _| it.shows_keys = false)}
-                >
-                    { say("Overview") }
-                </button>
-                <button
-                    aria-pressed={shows_keys.to_string()}
-                    data-testid="snapshot-tab-keys"
-                    onclick={inspection.update_callback(|it, _| it.show_keys(it.with_history))}
-                >
-                    { say("Keys") }
-                </button>
+                { button("snapshot-tab-overview", say("Overview")).pressed(!shows_keys)
+                    .on_click(inspection.update_callback(|it, _| it.shows_keys = false)) }
+                { button("snapshot-tab-keys", say("Keys")).pressed(shows_keys)
+                    .on_click(inspection.update_callback(|it, _| it.show_keys(it.with_history))) }
             </div>
             <span
                 class="snapshot-name"
@@ -321,21 +302,13 @@ fn render_toolbar(
                 { file.name() }
             </span>
             <div class="verbs">
-                <button
-                    hidden={!is_small || is_archive || summary.status.is_none()}
-                    title={say("Restore this file into a new simulated cluster")}
-                    data-testid="snapshot-start"
-                    onclick={on_start}
-                >
-                    { say("Start as a cluster") }
-                </button>
+                { button("snapshot-start", say("Start as a cluster"))
+                    .title(say("Restore this file into a new simulated cluster"))
+                    .hidden(!is_small || is_archive || summary.status.is_none())
+                    .on_click(on_start) }
                 { render_file_button(controller, say("Open another"), None) }
-                <button
-                    data-testid="snapshot-close"
-                    onclick={move |_| open_explorer(&lab_to_close, None)}
-                >
-                    { say("Close file") }
-                </button>
+                { button("snapshot-close", say("Close file"))
+                    .on_click(move |_| open_explorer(&lab_to_close, None)) }
             </div>
         </div>
     }

@@ -2,7 +2,7 @@
 //! and resources that take the most space.
 
 use super::SnapshotController;
-use crate::browser::language::{current_language, say};
+use crate::browser::language::{current_language, fill, say};
 use draw::registry::explorer::Node;
 use draw::registry::format_count;
 use draw::snapshot;
@@ -186,10 +186,8 @@ fn render_prefixes(prefixes: &[PrefixUsage], inspection: &SnapshotController) ->
         } else {
             render_key_name(&usage.prefix)
         };
-        let keys = crate::browser::language::fill(
-            draw::plural(usage.keys, "{0} key", "{0} keys"),
-            &[&format_count(usage.keys)],
-        );
+        let keys =
+            fill(draw::plural(usage.keys, "{0} key", "{0} keys"), &[&format_count(usage.keys)]);
         let name = html! { <>{ name }{ " " }<i>{ keys }</i></> };
         let bar =
             render_bar(&[("live", usage.live_bytes), ("history", usage.history_bytes)], highest);

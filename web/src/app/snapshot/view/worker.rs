@@ -1,9 +1,10 @@
 //! The worker that reads one file. Dropping it ends the worker and frees its memory.
 
+use crate::browser::boot;
 use crate::browser::language::fill;
 use gloo::events::{EventListener, EventListenerOptions};
 use inspect_report::messages::{Request, Response};
-use js_sys::{Function, Reflect, Uint8Array};
+use js_sys::Uint8Array;
 use std::rc::Rc;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{ErrorEvent, File, MessageEvent, Worker};
@@ -19,7 +20,11 @@ impl FileWorker {
         file: &File,
         receive: impl Fn(Result<Response, String>) + 'static,
     ) -> Result<FileWorker, String> {
-        let worker = spawn(file).map_err(|_| fill("its worker could not be started", &[]))?;
+        // `boot.js` starts the worker, because the bundler rewrites the script's name there.
+        let worker = boot::call::<Worker>("spawnInspector", &JsValue::UNDEFINED);
+        let worker = worker.filter(|it| it.post_message(file).is_ok());
+        let worker = worker.ok_or_else(|| fill("its worker could not be started", &[]))?;
+
         let receive = Rc::new(receive);
         let on_error = {
             let receive = Rc::clone(&receive);
@@ -28,9 +33,8 @@ impl FileWorker {
                 // Otherwise it would be reported as an error of the page.
                 event.prevent_default();
                 let message = event.dyn_ref::<ErrorEvent>().map(ErrorEvent::message);
-                receive(
-                    Err(message.unwrap_or_else(|| fill("its script could not be loaded", &[]))),
-                );
+                let unloaded = || fill("its script could not be loaded", &[]);
+                receive(Err(message.unwrap_or_else(unloaded)));
             })
         };
         let on_message = EventListener::new(&worker, "message", move |event| {
@@ -48,15 +52,6 @@ impl FileWorker {
         // Posting fails only for a value that cannot be cloned.
         let _ = self.worker.post_message(&Uint8Array::from(&frame::encode(request)[..]));
     }
-}
-
-/// `boot.js` starts the worker, because the bundler rewrites the script's name there.
-fn spawn(file: &File) -> Result<Worker, JsValue> {
-    let boot = Reflect::get(&js_sys::global(), &"etcdlabBoot".into())?;
-    let spawn: Function = Reflect::get(&boot, &"spawnInspector".into())?.dyn_into()?;
-    let worker: Worker = spawn.call0(&JsValue::UNDEFINED)?.dyn_into()?;
-    worker.post_message(file)?;
-    Ok(worker)
 }
 
 impl Drop for FileWorker {

@@ -8,7 +8,7 @@ use crate::browser::fetch::fetch_file;
 use crate::browser::language::{current_code, current_language, fill, say};
 use crate::browser::storage::Stores;
 use crate::place::demonstration::drafts;
-use crate::widgets::ByIdentity;
+use crate::widgets::{ByIdentity, capture};
 use classroom::{Answer, Item, QuestionRef};
 use frame::board::whiteboard;
 use frame::board::whiteboard::Answers;
@@ -34,10 +34,9 @@ impl Reducible for Lessons {
 #[hook]
 pub(super) fn use_lessons(page: &ActivityHandle, items: Vec<Item>) -> Lessons {
     let lessons = use_reducer(Lessons::default);
-    use_effect_with((items, current_code()), {
-        let page = page.clone();
-        let lessons = lessons.dispatcher();
-        move |(items, _)| {
+    use_effect_with(
+        (items, current_code()),
+        capture!([page, lessons = lessons.dispatcher()], move |(items, _)| {
             // A demonstration is not among the site's lessons, but its author has the draft.
             let own =
                 if items.is_empty() { Vec::new() } else { drafts::load_all(&Stores::of_browser()) };
@@ -49,8 +48,8 @@ pub(super) fn use_lessons(page: &ActivityHandle, items: Vec<Item>) -> Lessons {
                     it.into_iter().for_each(|it| lessons.dispatch(it))
                 });
             }
-        }
-    });
+        }),
+    );
     (*lessons).clone()
 }
 

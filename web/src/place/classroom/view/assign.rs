@@ -4,14 +4,16 @@ use super::{Course, render_disclaimer};
 use crate::activity::handle::ActivityHandle;
 use crate::activity::learner::work::ASSIGN_FORM_KEY;
 use crate::browser::files::download;
-use crate::browser::language;
 use crate::browser::language::{fill, say};
+use crate::browser::site::page_address;
 use crate::browser::storage::Stores;
 use crate::place::demonstration::drafts;
 use crate::place::library::view::render_head;
 use crate::session::links::{LINK_COURSE, course_fragment, lesson_url, render_length_warning};
+use crate::widgets::button::button;
 use crate::widgets::link_field::{LinkField, PREVIEW_COURSE};
-use crate::widgets::render_if;
+use crate::widgets::text::render_translated;
+use crate::widgets::{capture, render_if, use_watch};
 use classroom::{Assignment, ITEMS_MAX, Item, LIMIT_MINUTES_MAX, TITLE_CHARS_MAX, qr};
 use session_format::lesson_link;
 use web_sys::HtmlInputElement;
@@ -134,12 +136,9 @@ pub(super) fn AssignPage(props: &Props) -> Html {
         };
         draft.restore(&Stores::of_browser().read(ASSIGN_FORM_KEY).unwrap_or_default())
     });
-    use_effect_with(props.question.clone(), {
-        let draft = draft.dispatcher();
-        move |question| {
-            if let Some(id) = question.clone() {
-                draft.dispatch(Box::new(|draft| draft.add_question(id)));
-            }
+    use_watch(props.question.clone(), draft.clone(), move |question, draft| {
+        if let Some(id) = question.clone() {
+            draft.dispatch(Box::new(|draft| draft.add_question(id)));
         }
     });
 
@@ -149,14 +148,12 @@ pub(super) fn AssignPage(props: &Props) -> Html {
         crate::place::classroom::view::use_drafts(&props.course, props.open && !has_course);
     let props = &Props { course, ..props.clone() };
     let chosen = use_mut_ref(|| None);
-    use_effect_with((props.course.clone(), props.open, props.demonstration.clone()), {
-        let draft = draft.dispatcher();
-        move |(course, is_open, id)| {
-            if *is_open && course.index.is_some() {
-                let new = id.clone().filter(|_| chosen.replace(id.clone()) != *id);
-                let course = course.clone();
-                draft.dispatch(Box::new(move |draft| draft.update_lessons(&course, new)));
-            }
+    let watched = (props.course.clone(), props.open, props.demonstration.clone());
+    use_watch(watched, draft.clone(), move |(course, is_open, id), draft| {
+        if *is_open && course.index.is_some() {
+            let new = id.clone().filter(|_| chosen.replace(id.clone()) != *id);
+            let course = course.clone();
+            draft.dispatch(Box::new(move |draft| draft.update_lessons(&course, new)));
         }
     });
 
@@ -192,11 +189,10 @@ fn render_choices(Props { course, .. }: &Props, draft: &UseReducerHandle<Draft>)
         let minutes = course.find_item(&item).map_or(0, |(_, minutes)| minutes);
         let title = course.render_title(&item);
         let testid = format!("assign-{}", item.name().replace('.', "-"));
-        let draft = draft.dispatcher();
-        let onchange = move |_| {
+        let onchange = capture!([draft], move |_| {
             let item = item.clone();
             draft.dispatch(Box::new(|draft| draft.assignment.toggle(item)));
-        };
+        });
         html! {
             <label>
                 <input
@@ -226,11 +222,9 @@ fn render_choices(Props { course, .. }: &Props, draft: &UseReducerHandle<Draft>)
     ];
     if let Some(index) = &course.index {
         for track in &index.tracks {
-            let title = track.titles.iter().find(|(it, _)| *it == language::current_code());
-            let (lang, title) = title.or(track.titles.first()).cloned().unwrap_or_default();
             let cards = index.lessons.iter().filter(|card| card.track == track.id);
             let items = cards.map(|card| Item::Lesson(card.id.clone())).collect();
-            groups.push(group(html! { <span {lang}>{ title }</span> }, items));
+            groups.push(group(render_translated(&track.titles), items));
         }
     }
     if let Some(catalogue) = &course.catalogue {
@@ -311,7 +305,7 @@ fn render_settings(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
 
 /// The link, which carries the teacher's own lessons, or a sentence that says why there is none.
 fn build_link(props: &Props, assignment: &Assignment) -> Result<String, String> {
-    let mut query = format!("assignment={}", assignment.to_code());
+    let query = format!("assignment={}", assignment.to_code());
     let course = props.page.state().session.params.course.clone();
     let own = assignment.items.iter().filter_map(|item| props.course.find_draft(item));
     let own = own.map(|draft| draft.without_notes());
@@ -319,14 +313,11 @@ fn build_link(props: &Props, assignment: &Assignment) -> Result<String, String> 
         Vec::from_iter(own.flat_map(|it| it.to_files(&drafts::words()).unwrap_or_default()));
 
     let fragment = if !files.is_empty() {
-        // As in a demonstration's own link.
-        query += "";
         lesson_link::encode(&files)
     } else if [LINK_COURSE, PREVIEW_COURSE].contains(&&*course) {
         course_fragment()
     } else {
-        let page = crate::browser::site::page_address();
-        return Ok(format!("{}?{query}{course}", page.split('?').next().unwrap_or_default()));
+        return Ok(format!("{}?{query}{course}", page_address()));
     };
     fragment.map(|it| lesson_url(&query, &it)).ok_or_else(|| {
         fill(
@@ -350,10 +341,9 @@ fn render_link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
     let (size, path) = qr::svg_path(&link).unwrap_or_default();
     let found = assignment.items.iter().filter_map(|item| props.course.find_item(item));
     let minutes: u32 = found.map(|(_, minutes)| u32::from(minutes)).sum();
-    let enlarge = {
-        let draft = draft.dispatcher();
-        move |_| draft.dispatch(Box::new(|draft| draft.is_code_enlarged ^= true))
-    };
+    let enlarge = capture!([draft], move |_| {
+        draft.dispatch(Box::new(|draft| draft.is_code_enlarged ^= true))
+    });
     // Scanners need dark on light, in both colour schemes.
     let svg = format!(
         "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {size} {size}' \
@@ -397,12 +387,10 @@ fn render_link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
                         { say("The link is too long for a QR code.") }
                     </p>
                     <div class="verbs" hidden={size == 0}>
-                        <button data-testid="assign-enlarge" onclick={enlarge}>
-                            { say(if draft.is_code_enlarged { "Back to the form" } else { "Enlarge QR code" }) }
-                        </button>
-                        <button data-testid="assign-qr-save" onclick={save}>
-                            { say("Download QR code") }
-                        </button>
+                        { button("assign-enlarge",
+                            say(if draft.is_code_enlarged { "Back to the form" } else { "Enlarge QR code" }))
+                            .on_click(enlarge) }
+                        { button("assign-qr-save", say("Download QR code")).on_click(save) }
                     </div>
                 </div>
             </div>

@@ -3,10 +3,10 @@
 use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::exam::view::Clock;
 use crate::activity::link::Link;
-
 use crate::activity::state::State;
 use crate::browser::language::say;
 use crate::browser::now_ms;
+use crate::widgets::button::button;
 use yew::prelude::*;
 
 pub(crate) fn render_exam_bar(page: &ActivityHandle, state: &State) -> Html {
@@ -23,7 +23,7 @@ pub(crate) fn render_exam_bar(page: &ActivityHandle, state: &State) -> Html {
         <section class="assignment-bar" aria-label={say("Exam")} data-testid="exam-bar">
             <b>{ say("Your exam is still running") }</b>
             <Clock page={page.clone()} {attempt} hands_in=false is_unsettled=false />
-            <button data-testid="exam-resume" onclick={resume}>{ say("Back to the exam") }</button>
+            { button("exam-resume", say("Back to the exam")).on_click(resume) }
         </section>
     }
 }

@@ -2,28 +2,28 @@
 //! result to hand in.
 
 use super::{Course, listed_outcomes, render_disclaimer, render_legend, render_outcome_mark};
-use crate::activity::handle::ActivityHandle;
-use crate::activity::handle::render_button;
-use crate::activity::learner::Learner;
-use crate::activity::learner::StorageRetention;
+use crate::activity::handle::{ActivityHandle, use_ticks};
 use crate::activity::learner::assignment::{ActiveAssignment, AssignmentEvent};
+use crate::activity::learner::{Learner, StorageRetention};
 use crate::activity::link::Link;
 use crate::activity::workbench::library::Library;
 use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::browser::dom::field_value;
 use crate::browser::fetch::read_chosen_file;
 use crate::browser::files::{download, write_clipboard};
-use crate::browser::language::{fill, say};
+use crate::browser::language::{fill, fill_plural, say};
 use crate::browser::now_ms;
 use crate::browser::storage::Stores;
 use crate::place::classroom::{
     active_assignment, display_title, hand_in_assignment, open_assigned_item,
     ungraded_assigned_exam,
 };
-use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
+use crate::widgets::{ByIdentity, callback, capture, use_watch};
 use classroom::{Item, ItemResult, NAME_CHARS_MAX, Submission};
 use draw::wording::format_minutes;
-use gloo::timers::callback::Interval;
+use gloo::dialogs::confirm;
 use std::rc::Rc;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
@@ -47,12 +47,10 @@ pub(super) struct Props {
 pub(super) fn LearnerView(props: &Props) -> Html {
     let Props { page, learner, library, open, .. } = props;
     // An exam grades its remaining tasks once it is shown.
-    use_effect_with(open.then(|| ungraded_assigned_exam(page)).flatten(), {
-        let page = page.clone();
-        move |exam| {
-            if let Some((id, seed)) = exam.clone().filter(|_| !page.state().is_exam()) {
-                page.send(Link::exam(id, seed));
-            }
+    let watched = open.then(|| ungraded_assigned_exam(page)).flatten();
+    use_watch(watched, page.clone(), move |exam, page| {
+        if let Some((id, seed)) = exam.clone().filter(|_| !page.state().is_exam()) {
+            page.send(Link::exam(id, seed));
         }
     });
     let Some(active) = &learner.classroom.active else {
@@ -78,13 +76,11 @@ pub(super) fn LearnerView(props: &Props) -> Html {
     let body = match (&submission, &library.index, &library.catalogue) {
         _ if !open => html! { <div key="closed" /> },
         (Some(submission), ..) => render_sheet(props, active, &course, submission),
-        (_, Some(Err(error)), _) | (.., Some(Err(error))) => {
-            html! {
-                <p key="failed" class="callout bad" role="alert">
-                    { fill("The assignment could not be loaded: {0}. Reload the page to retry.", &[error]) }
-                </p>
-            }
-        }
+        (_, Some(Err(error)), _) | (.., Some(Err(error))) => html! {
+            <p key="failed" class="callout bad" role="alert">
+                { fill("The assignment could not be loaded: {0}. Reload the page to retry.", &[error]) }
+            </p>
+        },
         _ => html! { <p key="loading" class="hint">{ say("Loading\u{2026}") }</p> },
     };
     html! {
@@ -100,12 +96,8 @@ pub(super) fn LearnerView(props: &Props) -> Html {
                     { status.clone() }
                 </span>
                 { clock(true) }
-                <button
-                    data-testid="assignment-button"
-                    onclick={page.callback(PageEvent::Open(Dialog::Assignment))}
-                >
-                    { say(if is_over { "Your result" } else { "Overview" }) }
-                </button>
+                { button("assignment-button", say(if is_over { "Your result" } else { "Overview" }))
+                    .on_click(page.callback(PageEvent::Open(Dialog::Assignment))) }
             </section>
             <Modal
                 class="assignment-dialog"
@@ -154,10 +146,7 @@ fn render_sheet(
     html! {
         <div key="sheet" class="assignment">
             <ol class="assignment-items">
-                { for items.map(|(at, (item, result))| {
-                    let entry = CourseEntry { index: at, item, result };
-                    render_row(page, active, course, entry, next == Some(at))
-                }) }
+                { for items.map(|it| render_row(page, active, course, it, next == Some(it.0))) }
             </ol>
             <div hidden={is_exam || work.started_ms.is_none()}>{ render_legend(&listed_outcomes(&[submission])) }</div>
             <p class="callout">{ note }</p>
@@ -167,10 +156,7 @@ fn render_sheet(
             >
                 { say("This browser does not store data for this page. Hand in before you reload or close it.") }
             </p>
-            <p
-                class="callout warn"
-                hidden={props.learner.retention != StorageRetention::SevenDays}
-            >
+            <p class="callout warn" hidden={props.learner.retention != StorageRetention::SevenDays}>
                 {
                     say("Safari deletes your work after seven days without a visit to this site. \
                         Hand in before a longer break.")
@@ -187,43 +173,25 @@ fn render_sheet(
             </div>
             <div class="assignment-foot">
                 { render_disclaimer() }
-                <button
-                    class="link-like"
-                    hidden={work.started_ms.is_none()}
-                    title={say("The work so far stays on this computer.")}
-                    data-testid="assignment-new-learner"
-                    onclick={page.on_click(|it| it.send(AssignmentEvent::StartAsNewLearner))}
-                >
-                    { say("Start as another learner") }
-                </button>
-                <button
-                    class="link-like"
-                    title={say("Your work is kept. Open the link again to continue.")}
-                    data-testid="assignment-leave"
-                    onclick={page.on_click(|it| it.send(AssignmentEvent::Leave))}
-                >
-                    { say("Leave assignment") }
-                </button>
+                { button("assignment-new-learner", say("Start as another learner"))
+                    .class("link-like").title(say("The work so far stays on this computer."))
+                    .hidden(work.started_ms.is_none())
+                    .on_click(page.callback(AssignmentEvent::StartAsNewLearner)) }
+                { button("assignment-leave", say("Leave assignment")).class("link-like")
+                    .title(say("Your work is kept. Open the link again to continue."))
+                    .on_click(page.callback(AssignmentEvent::Leave)) }
             </div>
         </div>
     }
-}
-
-/// An item of a course, with its position and the learner's result.
-struct CourseEntry<'a> {
-    index: usize,
-    item: &'a Item,
-    result: &'a ItemResult,
 }
 
 fn render_row(
     page: &ActivityHandle,
     active: &ActiveAssignment,
     course: &Course,
-    entry: CourseEntry<'_>,
+    (at, (item, result)): (usize, (&Item, &ItemResult)),
     is_next: bool,
 ) -> Html {
-    let CourseEntry { index: at, item, result } = entry;
     let work = &active.work;
     let found = course.find_item(item);
     let kind = say(match item {
@@ -242,7 +210,7 @@ fn render_row(
         }
         (Item::Exam(_), _) => {
             let count = result.tasks.len() as u64;
-            fill(draw::plural(count, "{0} task", "{0} tasks"), &[&count])
+            fill_plural(count, "{0} task", "{0} tasks")
         }
         (_, Some((_, minutes))) => fill("{0} min", &[&minutes]),
     });
@@ -265,15 +233,10 @@ fn render_row(
             <div class="outcomes">
                 { for result.steps.iter().map(|(_, outcome)| render_outcome_mark(*outcome)) }
             </div>
-            <button
-                class={is_next.then_some("primary")}
-                disabled={found.is_none()}
-                aria-describedby={id}
-                data-testid={format!("assignment-open-{}", at + 1)}
-                onclick={page.on_click(move |page| open_assigned_item(page, at))}
-            >
-                { verb }
-            </button>
+            { button(format!("assignment-open-{}", at + 1), verb)
+                .class(is_next.then_some("primary")).disabled(found.is_none())
+                .with("aria-describedby", id)
+                .on_click(page.on_click(move |page| open_assigned_item(page, at))) }
         </li>
     }
 }
@@ -288,48 +251,35 @@ fn render_hand_in(
     let classroom = &props.learner.classroom;
     let work = &active.work;
     let is_exam = active.assignment.exam().is_some();
-    let rename = {
-        let page = page.clone();
-        move |event: InputEvent| {
-            let name = event.target_unchecked_into::<HtmlInputElement>().value();
-            page.send(AssignmentEvent::Name(name));
-        }
-    };
+    let rename =
+        capture!([page], move |it: InputEvent| page.send(AssignmentEvent::Name(field_value(&it))));
     let finish = page.on_click(move |page| {
         let question = say("Hand in the exam now? You cannot continue it afterwards.");
-        let confirm =
-            |window: web_sys::Window| window.confirm_with_message(&question).unwrap_or(true);
-        if !is_exam || web_sys::window().is_none_or(confirm) {
+        if !is_exam || confirm(&question) {
             hand_in_assignment(page);
         }
     });
-    let reopen = |page: &ActivityHandle| page.send(AssignmentEvent::Reopen);
+
     let result = match work.ended_ms {
         None => html! { <div key="none" hidden=true /> },
-        Some(_) if is_grading => {
-            html! {
-                <p key="grading" class="hint" role="status">
-                    { say("Waiting for the cluster to settle\u{2026}") }
-                </p>
-            }
-        }
-        Some(_) if submission.name.is_empty() => {
-            html! {
-                <p key="name" class="hint" role="status">
-                    { say("Type your name to get your result.") }
-                </p>
-            }
-        }
-        Some(_) => {
-            html! {
-                <ResultCode
-                    key={submission.to_code()}
-                    page={page.clone()}
-                    submission={submission.clone()}
-                    is_owed={classroom.owes_file}
-                />
-            }
-        }
+        Some(_) if is_grading => html! {
+            <p key="grading" class="hint" role="status">
+                { say("Waiting for the cluster to settle\u{2026}") }
+            </p>
+        },
+        Some(_) if submission.name.is_empty() => html! {
+            <p key="name" class="hint" role="status">
+                { say("Type your name to get your result.") }
+            </p>
+        },
+        Some(_) => html! {
+            <ResultCode
+                key={submission.to_code()}
+                page={page.clone()}
+                submission={submission.clone()}
+                is_owed={classroom.owes_file}
+            />
+        },
     };
     // The props lag one frame behind the typing.
     let name = active_assignment(page).map(|it| it.work.name.clone());
@@ -351,16 +301,11 @@ fn render_hand_in(
                         onchange={page.callback(AssignmentEvent::Named)}
                     />
                 </label>
-                <button
-                    class={is_done.then_some("primary")}
-                    hidden={work.ended_ms.is_some()}
-                    data-testid="assignment-hand-in"
-                    onclick={finish}
-                >
-                    { say("Hand in") }
-                </button>
+                { button("assignment-hand-in", say("Hand in")).class(is_done.then_some("primary"))
+                    .hidden(work.ended_ms.is_some()).on_click(finish) }
                 <span hidden={is_exam || !work.can_reopen(now_ms()) || !classroom.may_change_work()}>
-                    { render_button(page, say("Reopen the assignment"), "", "assignment-reopen", reopen) }
+                    { button("assignment-reopen", say("Reopen the assignment"))
+                        .on_click(page.callback(AssignmentEvent::Reopen)) }
                 </span>
             </div>
             <div>{ result }</div>
@@ -378,20 +323,15 @@ struct EarlierProps {
 fn EarlierWork(props: &EarlierProps) -> Html {
     let field = use_node_ref();
     let is_unknown = use_state(|| false);
-    let find = {
-        let page = props.page.clone();
-        let is_unknown = is_unknown.clone();
-        Callback::from(move |text: String| {
-            let stores = Stores::of_browser();
-            let found = active_assignment(&page).and_then(|it| {
-                let unlocked = it.find_by_result(&stores, &text).map(AssignmentEvent::Unlock);
-                unlocked
-                    .or_else(|| it.find_learner(&stores, &text).map(AssignmentEvent::ContinueAs))
-            });
-            is_unknown.set(found.is_none());
-            found.into_iter().for_each(|event| page.send(event));
-        })
-    };
+    let find = callback!([page = props.page, is_unknown], move |text: String| {
+        let stores = Stores::of_browser();
+        let found = active_assignment(&page).and_then(|it| {
+            let unlocked = it.find_by_result(&stores, &text).map(AssignmentEvent::Unlock);
+            unlocked.or_else(|| it.find_learner(&stores, &text).map(AssignmentEvent::ContinueAs))
+        });
+        is_unknown.set(found.is_none());
+        found.into_iter().for_each(|event| page.send(event));
+    });
     // Enter clicks the button too. A sandboxed frame would block the form's own submission.
     let onclick = {
         let field = field.clone();
@@ -424,7 +364,7 @@ fn EarlierWork(props: &EarlierProps) -> Html {
                         data-testid="assignment-earlier-name"
                     />
                 </label>
-                <button data-testid="assignment-earlier-open" {onclick}>{ say("Show my work") }</button>
+                { button("assignment-earlier-open", say("Show my work")).on_click(onclick) }
                 <label class="file">
                     { say("Open result file") }
                     <input type="file" data-testid="assignment-earlier-file" {onchange} />
@@ -456,24 +396,16 @@ fn ResultCode(props: &CodeProps) -> Html {
     let code = props.submission.to_code();
     let submission = props.submission.clone();
     let saved = props.page.callback(AssignmentEvent::Saved);
-    let copy = {
-        let code = code.clone();
-        let field = field.clone();
+    let copy = capture!([code, field, is_copied], move |_| {
+        field.cast::<HtmlTextAreaElement>().iter().for_each(HtmlTextAreaElement::select);
         let is_copied = is_copied.clone();
-        move |_| {
-            field.cast::<HtmlTextAreaElement>().iter().for_each(HtmlTextAreaElement::select);
-            let is_copied = is_copied.clone();
-            write_clipboard(&code, move |is_written| is_copied.set(is_written));
-        }
-    };
+        write_clipboard(&code, move |is_written| is_copied.set(is_written));
+    });
     let save = saved
         .reform(move |()| _ = download(&submission.file_name(), submission.to_file().as_bytes()));
-    use_effect_with(props.is_owed, {
-        let save = save.clone();
-        move |is_owed| {
-            if *is_owed {
-                save.emit(());
-            }
+    use_watch(props.is_owed, save.clone(), move |is_owed, save| {
+        if *is_owed {
+            save.emit(());
         }
     });
     html! {
@@ -488,9 +420,8 @@ fn ResultCode(props: &CodeProps) -> Html {
                 data-testid="assignment-code"
             />
             <div class="verbs">
-                <button class="primary" data-testid="assignment-save" onclick={save.reform(drop)}>
-                    { say("Download result file") }
-                </button>
+                { button("assignment-save", say("Download result file")).class("primary")
+                    .on_click(save.reform(drop)) }
                 <button aria-live="polite" data-testid="assignment-copy" onclick={copy}>
                     { say(if *is_copied { "Copied" } else { "Copy code" }) }
                 </button>
@@ -513,18 +444,8 @@ struct ClockProps {
 #[component]
 fn Clock(props: &ClockProps) -> Html {
     let work = &props.active.work;
-    let redraw = use_force_update();
     let is_running = work.started_ms.is_some() && work.ended_ms.is_none();
-    let tick = props.page.callback(crate::activity::learner::LearnerEvent::Tick);
-    use_effect_with(is_running, move |is_running| {
-        let interval = is_running.then(|| {
-            Interval::new(1000, move || {
-                tick.emit(());
-                redraw.force_update();
-            })
-        });
-        move || drop(interval)
-    });
+    use_ticks(&props.page, is_running);
     let remaining_s =
         work.remaining_s(now_ms()).or(props.limit_s).filter(|_| work.ended_ms.is_none());
     if props.in_bar && is_running && remaining_s == Some(0) {

@@ -7,26 +7,28 @@ use super::{Course, render_disclaimer};
 use crate::activity::handle::ActivityHandle;
 use crate::activity::learner::work::CLASS_RESULTS_KEY;
 use crate::activity::workbench::page::PageEvent;
-use crate::browser::files::{collect_files, download, drag_data};
-use crate::browser::language::{fill, say};
+use crate::browser::dom::field_value;
+use crate::browser::files::{collect_files, download, drag_data, take_chosen_files};
+use crate::browser::language::{fill, fill_plural, say};
 use crate::browser::storage::Stores;
 use crate::place::classroom::display_title;
 use crate::place::library::course::{is_lesson_archive, open_preview};
 use crate::place::library::view::render_head;
 use crate::session::section::Section;
-use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::on_demand::{split_point, use_on_demand};
-use crate::widgets::render_if;
+use crate::widgets::{ByIdentity, capture, keep, render_if, use_watch};
 use classroom::{
     ARCHIVE_BYTES_MAX, Assignment, Collection, DEPTH_MAX, DecodeError, ENTRIES_MAX, FILE_BYTES_MAX,
     Rejection, Table, UNPACKED_BYTES_MAX, csv,
 };
-use draw::plural;
 use draw::wording::ellipsise;
+use gloo::dialogs::confirm;
 use gloo::events::{EventListener, EventListenerOptions};
+use gloo::utils::document;
 use js_sys::Uint8Array;
 use std::rc::Rc;
-use web_sys::{File, HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
+use web_sys::{File, HtmlTextAreaElement};
 use yew::platform::spawn_local;
 use yew::prelude::*;
 
@@ -119,17 +121,10 @@ impl Inbox {
 #[component]
 pub(super) fn Results(props: &Props) -> Html {
     let inbox = use_reducer(Inbox::load);
-    use_effect_with(props.revision, {
-        let inbox = inbox.dispatcher();
-        move |_| inbox.dispatch(Action::Refresh)
-    });
-    use_effect_with(props.open || props.takes_drops, {
-        let page = props.page.clone();
-        let inbox = inbox.dispatcher();
-        move |takes_drops| {
-            let listeners = takes_drops.then(|| accept_drops(&page, &inbox));
-            move || drop(listeners)
-        }
+    use_watch(props.revision, inbox.clone(), move |_, inbox| inbox.dispatch(Action::Refresh));
+    let watched = props.open || props.takes_drops;
+    use_watch(watched, (props.page.clone(), inbox.clone()), move |takes_drops, (page, inbox)| {
+        keep(takes_drops.then(|| accept_drops(&page, &inbox.dispatcher())))
     });
     let items = props.open.then(|| inbox.table().assignment.map(|it| it.items.clone()));
     let lessons = use_lessons(&props.page, items.flatten().unwrap_or_default());
@@ -144,11 +139,7 @@ pub(super) fn Results(props: &Props) -> Html {
                 say("Drop your learners' result files on this page to get a table by learner and step."),
                 Html::default(),
             )) }
-            <div
-                class="results"
-                data-testid="results"
-                data-empty={is_empty.to_string()}
-            >
+            <div class="results" data-testid="results" data-empty={is_empty.to_string()}>
                 if props.open {
                     { render_inputs(&inbox) }
                     { render.map_or_else(|| html! { <div hidden=true /> }, |it| it(props, &inbox, lessons)) }
@@ -166,16 +157,12 @@ split_point! {
     fn load_tables() -> Render { render_content }
 }
 
-fn accept_drops(
-    page: &ActivityHandle,
-    inbox: &UseReducerDispatcher<Inbox>,
-) -> Option<[EventListener; 2]> {
-    let document = web_sys::window()?.document()?;
-    Some(["dragover", "drop"].map(|name| {
+fn accept_drops(page: &ActivityHandle, inbox: &UseReducerDispatcher<Inbox>) -> [EventListener; 2] {
+    ["dragover", "drop"].map(|name| {
         let page = page.clone();
         let inbox = inbox.clone();
         let options = EventListenerOptions::enable_prevent_default();
-        EventListener::new_with_options(&document, name, options, move |event| {
+        EventListener::new_with_options(&document(), name, options, move |event| {
             let Some(data) = drag_data(event, "Files") else { return };
             event.prevent_default();
             data.set_drop_effect("copy");
@@ -184,7 +171,7 @@ fn accept_drops(
                 read_files(collect_files(data.files()), inbox.clone());
             }
         })
-    }))
+    })
 }
 
 fn read_files(files: Vec<File>, inbox: UseReducerDispatcher<Inbox>) {
@@ -207,15 +194,8 @@ fn read_files(files: Vec<File>, inbox: UseReducerDispatcher<Inbox>) {
 }
 
 fn render_inputs(inbox: &UseReducerHandle<Inbox>) -> Html {
-    let choose = {
-        let inbox = inbox.dispatcher();
-        move |event: Event| {
-            let input: HtmlInputElement = event.target_unchecked_into();
-            read_files(collect_files(input.files()), inbox.clone());
-            // Reset the input so that the same file can be chosen again.
-            input.set_value("");
-        }
-    };
+    let choose =
+        capture!([inbox], move |it| read_files(take_chosen_files(&it), inbox.dispatcher()));
     html! {
         <div class="results-inputs">
             <div class="results-drop">
@@ -225,46 +205,40 @@ fn render_inputs(inbox: &UseReducerHandle<Inbox>) -> Html {
                     <input type="file" multiple=true data-testid="results-files" onchange={choose} />
                 </label>
             </div>
-            <PasteField
-                placeholder={say("Paste codes, or whole messages that contain them")}
-                add={inbox.dispatcher()}
-            />
+            <PasteField label={say("Paste codes, or whole messages that contain them")} add={inbox.dispatcher()} />
         </div>
     }
 }
 
 #[derive(Properties, PartialEq)]
 struct PasteProps {
-    placeholder: AttrValue,
+    label: AttrValue,
     add: UseReducerDispatcher<Inbox>,
 }
 
 #[component]
 fn PasteField(props: &PasteProps) -> Html {
+    let label = &props.label;
     let field = use_node_ref();
-    let onclick = {
-        let field = field.clone();
-        let inbox = props.add.clone();
-        move |_| {
-            let Some(field) = field.cast::<HtmlTextAreaElement>() else { return };
-            if !field.value().trim().is_empty() {
-                inbox.dispatch(Action::Paste(field.value()));
-            }
-            field.set_value("");
-            let _ = field.focus();
+    let onclick = capture!([field, inbox = props.add], move |_| {
+        let Some(field) = field.cast::<HtmlTextAreaElement>() else { return };
+        if !field.value().trim().is_empty() {
+            inbox.dispatch(Action::Paste(field.value()));
         }
-    };
+        field.set_value("");
+        let _ = field.focus();
+    });
     html! {
         <div class="results-paste">
             <textarea
                 ref={field}
                 rows="2"
                 spellcheck="false"
-                aria-label={props.placeholder.clone()}
-                placeholder={props.placeholder.clone()}
+                aria-label={label.clone()}
+                placeholder={label.clone()}
                 data-testid="results-paste"
             />
-            <button data-testid="results-add" {onclick}>{ say("Add codes") }</button>
+            { button("results-add", say("Add codes")).on_click(onclick) }
         </div>
     }
 }
@@ -282,24 +256,16 @@ fn render_content(props: &Props, inbox: &UseReducerHandle<Inbox>, lessons: Lesso
         }
     };
     let count = table.rejected.len() as u64;
-    let clear = {
-        let inbox = inbox.dispatcher();
-        move |_| {
-            let question = say("Remove all results from this page? Your files are not changed.");
-            if web_sys::window().is_none_or(|it| it.confirm_with_message(&question).unwrap_or(true))
-            {
-                inbox.dispatch(Action::Clear);
-            }
+    let clear = capture!([inbox = inbox.dispatcher()], move |_| {
+        let question = say("Remove all results from this page? Your files are not changed.");
+        if confirm(&question) {
+            inbox.dispatch(Action::Clear);
         }
-    };
-    let save = {
-        let inbox = inbox.clone();
-        let lessons = lessons.clone();
-        move |_| {
-            let text = csv::export(&inbox.table(), &|item, answer| lessons.describe(item, answer));
-            _ = download("etcd-lab-results.csv", text.as_bytes());
-        }
-    };
+    });
+    let save = capture!([inbox, lessons], move |_| {
+        let text = csv::export(&inbox.table(), &|item, answer| lessons.describe(item, answer));
+        _ = download("etcd-lab-results.csv", text.as_bytes());
+    });
     let rows = table.rows.len() as u64;
     html! {
         <div class="results-content" hidden={inbox.collection.entries.is_empty()}>
@@ -314,20 +280,14 @@ fn render_content(props: &Props, inbox: &UseReducerHandle<Inbox>, lessons: Lesso
                         data-testid="results-count"
                         data-count={rows.to_string()}
                     >
-                        { fill(plural(rows, "{0} result", "{0} results"), &[&rows]) }
+                        { fill_plural(rows, "{0} result", "{0} results") }
                         { table.assignment.map(|it| format!(" \u{b7} {}", props.course.format_rules(it))) }
                     </p>
                 </div>
                 { render_assignment_select(inbox, table.assignment) }
-                <button data-testid="results-clear" onclick={clear}>{ say("Clear") }</button>
-                <button
-                    class="primary"
-                    disabled={rows == 0}
-                    data-testid="results-csv"
-                    onclick={save}
-                >
-                    { say("Download CSV") }
-                </button>
+                { button("results-clear", say("Clear")).on_click(clear) }
+                { button("results-csv", say("Download CSV")).class("primary").disabled(rows == 0)
+                    .on_click(save) }
             </div>
             <div class="results-rejected" hidden={count == 0}>
                 <h3 role="status">{ fill("Not in the table: {0}", &[&count]) }</h3>
@@ -361,7 +321,7 @@ fn render_assignment_select(inbox: &UseReducerHandle<Inbox>, shown: Option<&Assi
     };
     let inbox = inbox.dispatcher();
     let onchange = move |event: Event| {
-        let at = event.target_unchecked_into::<HtmlSelectElement>().value().parse();
+        let at = field_value(&event).parse();
         inbox.dispatch(Action::Choose(at.unwrap_or(0)));
     };
     html! {

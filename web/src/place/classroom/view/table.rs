@@ -5,7 +5,9 @@ use super::results::Inbox;
 use super::{Course, listed_outcomes, outcome_appearance, render_legend, render_outcome_mark};
 use crate::browser::language;
 use crate::browser::language::{fill, say};
+use crate::place::classroom::view::use_drafts;
 use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use classroom::{Assignment, Cell, Column, Item, Outcome, Part, QuestionColumn, Row, Table};
 use draw::wording::format_minutes;
 use yew::prelude::*;
@@ -29,23 +31,14 @@ struct View<'v> {
 pub(super) fn Tables(props: &Props) -> Html {
     let table = props.inbox.table();
     let by_step = use_state(|| false);
-    let course =
-        &crate::place::classroom::view::use_drafts(&props.course, table.assignment.is_some());
+    let course = &use_drafts(&props.course, table.assignment.is_some());
     let Some(assignment) = table.assignment else { return html! { <div hidden=true /> } };
     let outcomes = listed_outcomes(&Vec::from_iter(table.rows.iter().map(|row| row.submission)));
     let lessons = &props.lessons;
     let view = View { table: &table, assignment, course, lessons, outcomes };
     let tab = |text: AttrValue, testid: &'static str, value: bool| {
         let setter = by_step.setter();
-        html! {
-            <button
-                aria-pressed={(*by_step == value).to_string()}
-                data-testid={testid}
-                onclick={move |_| setter.set(value)}
-            >
-                { text }
-            </button>
-        }
+        button(testid, text).pressed(*by_step == value).on_click(move |_| setter.set(value))
     };
     html! {
         <div class="results-tables">
@@ -191,13 +184,11 @@ impl View<'_> {
                     let listed = counts.filter(|(outcome, _)| self.outcomes.contains(outcome));
                     listed.map(|(_, count)| html! { <td>{ count }</td> }).collect()
                 }
-                Part::Quiz => {
-                    html! {
-                        <td colspan={self.outcomes.len().to_string()} class="hint">
-                            { fill("Answered by {0}", &[&summary.scored]) }
-                        </td>
-                    }
-                }
+                Part::Quiz => html! {
+                    <td colspan={self.outcomes.len().to_string()} class="hint">
+                        { fill("Answered by {0}", &[&summary.scored]) }
+                    </td>
+                },
                 Part::Task(_) => html! { <td>{ summary.maximum }</td> },
             };
             let row = html! {

@@ -2,18 +2,15 @@
 
 use super::Listing;
 use crate::activity::handle::PageRequest;
-use crate::activity::learner::LearnerEvent;
-use crate::activity::learner::exam_store;
-use crate::activity::learner::progress::StepOutcome;
-use crate::activity::learner::progress::{PUZZLE_STEP as STEP, puzzle_name};
+use crate::activity::learner::progress::{PUZZLE_STEP as STEP, StepOutcome, puzzle_name};
+use crate::activity::learner::{LearnerEvent, exam_store};
 use crate::activity::lesson::localised_card_text;
 use crate::activity::lesson::view::prose::render_inlines;
-use crate::activity::link::LINEARIZABILITY;
-use crate::activity::link::Link;
+use crate::activity::link::{LINEARIZABILITY, Link};
 use crate::activity::puzzle::whiteboard::DRILL;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language;
-use crate::browser::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill, fill_plural, say};
 use crate::browser::storage::Stores;
 use crate::place::library::choose_lesson;
 use crate::widgets::text::render_code_spans;
@@ -116,9 +113,7 @@ impl Listing<'_> {
             facts,
             is_done: self.learner.drills.has_passed(&id),
             phrase,
-            onclick: self
-                .page
-                .on_click(move |page| page.send(LearnerEvent::BeginDrill(id.clone()))),
+            onclick: self.page.callback(LearnerEvent::BeginDrill(id)),
             ..Card::default()
         }
         .render()
@@ -139,9 +134,7 @@ impl Listing<'_> {
                 .progress
                 .incident_outcome(&id)
                 .is_some_and(|done| done != StepOutcome::Skipped),
-            onclick: self
-                .page
-                .on_click(move |page| page.send(LearnerEvent::BeginIncident(id.clone()))),
+            onclick: self.page.callback(LearnerEvent::BeginIncident(id)),
             ..Card::default()
         }
         .render()
@@ -163,7 +156,7 @@ impl Listing<'_> {
             facts: vec![draw::board::move_count(card.best_moves as usize, &current_language())],
             is_done: self.is_puzzle_solved(&id),
             is_next: all.find(|it| !self.is_puzzle_solved(&it.id)) == Some(card),
-            onclick: self.page.on_click(move |it| it.send(Link::Puzzle(id.clone()))),
+            onclick: self.page.callback(Link::Puzzle(id)),
             ..Card::default()
         }
         .render()
@@ -181,7 +174,7 @@ impl Listing<'_> {
             .into(),
             facts: vec![fill("{0} min", &[&10])],
             is_done: self.is_puzzle_solved(DRILL),
-            onclick: self.page.on_click(|it| it.send(Link::Puzzle(DRILL.into()))),
+            onclick: self.page.callback(Link::Puzzle(DRILL.into())),
             ..Card::default()
         }
         .render()
@@ -207,7 +200,7 @@ impl Listing<'_> {
     pub(super) fn render_exam_card(&self, exam: &Exam) -> Html {
         let text = exam.text(&self.language).cloned().unwrap_or_default();
         let count = exam.tasks.len() as u64;
-        let tasks = fill(draw::plural(count, "{0} task", "{0} tasks"), &[&count]);
+        let tasks = fill_plural(count, "{0} task", "{0} tasks");
         let mut facts = vec![tasks, fill("{0} min", &[&exam.minutes])];
         let latest = |is_running: bool| {
             let matches = |it: &Attempt| it.exam == exam.id && it.is_running() == is_running;
@@ -239,22 +232,17 @@ impl Listing<'_> {
         let text = scene_text(scene).cloned().unwrap_or_default();
         let options = &scene.options;
         let size = match options.machines.len() as u64 {
-            0 => fill(
-                draw::plural(options.members.into(), "{0} member", "{0} members"),
-                &[&options.members],
-            ),
-            count => fill(draw::plural(count, "{0} machine", "{0} machines"), &[&count]),
+            0 => fill_plural(options.members.into(), "{0} member", "{0} members"),
+            count => fill_plural(count, "{0} machine", "{0} machines"),
         };
-        let chosen = scene.clone();
+
         Card {
             testid: format!("library-scene-{}", scene.name),
             lang: text.language,
             title: text.title,
             summary: render_scene_summary(scene),
             facts: vec![size, fill("etcd {0}", &[&options.profile])],
-            onclick: self
-                .page
-                .on_click(move |page| page.send(PageRequest::StartScene(Rc::new(chosen.clone())))),
+            onclick: self.page.callback(PageRequest::StartScene(Rc::new(scene.clone()))),
             ..Card::default()
         }
         .render()

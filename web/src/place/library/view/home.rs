@@ -4,7 +4,6 @@ use super::Listing;
 use crate::activity::drill::practice::{describe_next_review, render_week};
 use crate::activity::guide::review::render_review_button;
 use crate::activity::handle::ActivityHandle;
-use crate::activity::handle::render_button;
 use crate::activity::learner::LearnerEvent;
 use crate::activity::learner::review::review;
 use crate::activity::lesson::localised_card_text;
@@ -13,6 +12,7 @@ use crate::browser::dom::element_by_testid;
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::today;
 use crate::place::library::choose_lesson;
+use crate::widgets::button::button;
 use crate::widgets::figure::render_figure;
 use crate::widgets::text::{render_code_spans, render_translated};
 use draw::library::Path;
@@ -87,7 +87,8 @@ impl Listing<'_> {
                     { render_code_spans(&text.summary) }
                 </p>
                 <p class="home-go">
-                    { render_button(self.page, verb, "primary", "home-continue", |it| it.send(LearnerEvent::Continue)) }
+                    { button("home-continue", verb).class("primary")
+                        .on_click(self.page.callback(LearnerEvent::Continue)) }
                     <span class="muted">{ time }</span>
                 </p>
             </>
@@ -152,13 +153,8 @@ impl Listing<'_> {
                 <div>
                     <h3>{ say("Your path:") }{ " " }{ render_translated(&path.titles) }</h3>
                     <span class="muted">{ fill("{0} of {1} done", &[&done, &cards.len()]) }</span>
-                    { render_button(
-                        self.page,
-                        say("Change path"),
-                        "link-like",
-                        "home-paths",
-                        |_| scroll_to_catalogue(),
-                    ) }
+                    { button("home-paths", say("Change path")).class("link-like")
+                        .on_click(self.page.on_click(|_| scroll_to_catalogue())) }
                 </div>
                 if path.chapters.is_empty() {
                     <ol class="home-chapters">{ for cards.iter().copied().map(stop) }</ol>
@@ -192,8 +188,8 @@ impl Listing<'_> {
                     fill("Commands from your lessons come back here, at growing intervals.", &[])
                 });
                 let start = |it: &ActivityHandle| it.send(LearnerEvent::BeginSeries(None));
-                let button =
-                    render_button(self.page, say("Practise now"), "", "home-practise", start);
+                let button = button("home-practise", say("Practise now"))
+                    .on_click(self.page.on_click(start));
                 (say("Review"), text, button)
             }
         };
@@ -209,16 +205,17 @@ impl Listing<'_> {
             return render_card(
                 say("How etcd works"),
                 say("A story in five minutes: one server, a cluster, and what happens when it fails.").into(),
-                render_button(self.page, say("Watch"), "", "home-story", |it| it.send(Link::Story(Default::default()))),
+                button("home-story", say("Watch"))
+                    .on_click(self.page.callback(Link::Story(Default::default()))),
             );
         };
         let text = puzzle.text(&self.language).cloned().unwrap_or_default();
-        let id = puzzle.id.clone();
-        let onclick = self.page.on_click(move |it| it.send(Link::Puzzle(id.clone())));
+
+        let onclick = self.page.callback(Link::Puzzle(puzzle.id.clone()));
         render_card(
             say("A puzzle you are ready for"),
             html! { <span lang={text.language}>{ text.title }{ ": " }{ text.summary }</span> },
-            html! { <button data-testid="home-puzzle" {onclick}>{ say("Solve it") }</button> },
+            button("home-puzzle", say("Solve it")).on_click(onclick),
         )
     }
 }

@@ -2,9 +2,9 @@
 
 use super::{Listing, render_head, render_row};
 use crate::browser::language::{fill, say};
-use crate::place::library::choose_lesson;
-use crate::place::library::update_library;
+use crate::place::library::{choose_lesson, update_library};
 use crate::place::work::file::ProgressFile;
+use crate::widgets::button::button;
 use crate::widgets::text::render_translated;
 use draw::library::Path;
 use draw::texts;
@@ -101,14 +101,7 @@ impl Listing<'_> {
             <li key={path.id.clone()}>
                 <h3 id={testid.clone()}>{ render_translated(&path.titles) }</h3>
                 <p>{ render_translated(&path.subtitles) }</p>
-                <button
-
-                    aria-describedby={testid.clone()}
-                    data-testid={testid}
-                    {onclick}
-                >
-                    { verb }
-                </button>
+                { button(testid.clone(), verb).with("aria-describedby", testid).on_click(onclick) }
                 <div class="path-progress">
                     <progress
                         aria-hidden="true"

@@ -2,11 +2,12 @@
 
 use super::{Listing, Props, render_head, render_row};
 use crate::activity::drill::practice::PracticePage;
-use crate::activity::handle::render_button;
 use crate::activity::learner::LearnerEvent;
-use crate::browser::language::{fill, say, translate};
+use crate::browser::language::{fill, fill_plural, say, translate};
+use crate::widgets::button::button;
+use crate::widgets::capture;
 use draw::library::{Category, DrillCard, SearchHit};
-use draw::{plural, texts};
+use draw::texts;
 use yew::prelude::*;
 
 /// The order and the headings of the search results.
@@ -25,23 +26,14 @@ pub(super) fn render_commands(
     lists_drills: &UseStateHandle<bool>,
 ) -> Html {
     let is_open = **lists_drills;
-    let toggle = {
-        let lists_drills = lists_drills.setter();
-        move |_| lists_drills.set(!is_open)
-    };
+    let toggle =
+        capture!([lists_drills = lists_drills.setter()], move |_| lists_drills.set(!is_open));
     let has_summary = learner.finished_set.is_some();
     html! {
         <div key="commands">
             <PracticePage page={page.clone()} learner={learner.clone()} library={library.clone()} />
-            <button
-                class="link-like"
-                hidden={has_summary}
-                aria-expanded={is_open.to_string()}
-                data-testid="drill-choose"
-                onclick={toggle}
-            >
-                { say("Drills by topic") }
-            </button>
+            { button("drill-choose", say("Drills by topic")).class("link-like").hidden(has_summary)
+                .with("aria-expanded", is_open.to_string()).on_click(toggle) }
             <div>{ listing.filter(|_| is_open && !has_summary).map(Listing::render_drills) }</div>
         </div>
     }
@@ -53,7 +45,7 @@ impl Listing<'_> {
             let passed = drills.iter().filter(|it| self.learner.drills.has_passed(&it.id)).count();
             let count = drills.len() as u64;
             let counts = match passed {
-                0 => fill(plural(count, "{0} drill", "{0} drills"), &[&count]),
+                0 => fill_plural(count, "{0} drill", "{0} drills"),
                 _ => fill("{0} of {1} passed", &[&passed, &count]),
             };
             let name = drills.first().map(|drill| drill.topic.clone()).unwrap_or_default();
@@ -77,13 +69,8 @@ impl Listing<'_> {
                             &[&drills.len()],
                         ) }
                     </p>
-                    { render_button(
-                        self.page,
-                        say("Start a mixed set"),
-                        "",
-                        "library-mixed-drills",
-                        |page| page.send(LearnerEvent::BeginSeries(None)),
-                    ) }
+                    { button("library-mixed-drills", say("Start a mixed set"))
+                        .on_click(self.page.callback(LearnerEvent::BeginSeries(None))) }
                 </div>
                 <div>{ for drills.chunk_by(|a, b| a.topic == b.topic).map(topic) }</div>
             </div>
@@ -91,22 +78,14 @@ impl Listing<'_> {
     }
 
     fn render_topic_button(&self, name: &str) -> Html {
-        let topic = name.to_string();
         let testid = format!("library-topic-{}", name.replace(' ', "-"));
-        let onclick = self
-            .page
-            .on_click(move |page| page.send(LearnerEvent::BeginSeries(Some(topic.clone()))));
-        html! {
-            <button class="link-like" data-testid={testid} {onclick}>
-                { say("Practise this topic") }
-            </button>
-        }
+        let onclick = self.page.callback(LearnerEvent::BeginSeries(Some(name.into())));
+        button(testid, say("Practise this topic")).class("link-like").on_click(onclick)
     }
 
     pub(super) fn render_search_results(&self, query: &str) -> Html {
         let hits = self.contents.search(query, &self.language);
-        let results =
-            |count: usize| fill(plural(count as u64, "{0} result", "{0} results"), &[&count]);
+        let results = |count: usize| fill_plural(count as u64, "{0} result", "{0} results");
         let group = |(category, title): (Category, &'static str)| {
             let hits = hits.iter().filter(|hit| hit.category == category);
             let cards: Vec<Html> = hits.filter_map(|hit| self.render_search_hit(hit)).collect();

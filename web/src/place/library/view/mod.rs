@@ -11,8 +11,7 @@ mod teach;
 use super::{load_translated_documents, with_library};
 use crate::activity::Activity;
 use crate::activity::guide::review::render_review_button;
-use crate::activity::handle::ActivityHandle;
-use crate::activity::handle::PageRequest;
+use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::learner::Learner;
 use crate::activity::learner::next::Course;
 use crate::activity::learner::review::review;
@@ -21,13 +20,14 @@ use crate::activity::link::Link;
 use crate::activity::state::State;
 use crate::activity::workbench::library;
 use crate::activity::workbench::library::Library;
-use crate::browser::dom::element_by_testid;
+use crate::browser::dom::{closest, element_by_testid, focus};
 use crate::browser::language::{self, fill, say, translate};
 use crate::browser::site::has_content;
 use crate::browser::today;
 use crate::place::classroom::view::render_teacher_pages;
 use crate::session::section::{Place, Section};
-use crate::widgets::render_if;
+use crate::widgets::button::button;
+use crate::widgets::{render_if, use_watch};
 use draw::library::{Category, Contents};
 use frame::LessonIndex;
 use std::rc::Rc;
@@ -80,21 +80,15 @@ pub(crate) fn render_library(page: &ActivityHandle, state: &State) -> Html {
 fn render_tabs(page: &ActivityHandle, shown: Option<Section>) -> Html {
     let place = shown.map(Section::place);
     let tab = |(section, testid, _): (Section, &'static str, Category)| {
-        html! {
-            <button
-                key={testid}
-                aria-current={(Some(section) == shown).then_some("page")}
-                data-testid={testid}
-                onclick={page.on_click(move |it| it.send(PageRequest::OpenSection(section)))}
-            >
-                { section.title() }
-            </button>
-        }
+        button(testid, section.title())
+            .key(testid)
+            .with("aria-current", (Some(section) == shown).then_some("page"))
+            .on_click(page.callback(PageRequest::OpenSection(section)))
     };
     let tabs = TABS.into_iter().filter(|it| Some(it.0.place()) == place && has_content(it.2));
     let whiteboard = (place == Some(Place::Teach)).then(|| {
-        let onclick = page.on_click(|it| it.send(Link::Puzzle(crate::session::params::WHITEBOARD.into())));
-        html! { <button key="whiteboard" data-testid="whiteboard-button" {onclick}>{ say("Whiteboard") }</button> }
+        let onclick = page.callback(Link::Puzzle(crate::session::params::WHITEBOARD.into()));
+        button("whiteboard-button", say("Whiteboard")).key("whiteboard").on_click(onclick)
     });
     html! {
         <nav class="library-tabs" aria-label={say(if whiteboard.is_some() { "Teach" } else { "Practice" })}>
@@ -126,16 +120,13 @@ struct Listing<'l> {
 fn LibraryPage(props: &Props) -> Html {
     let Props { page, library, learner, running } = props;
     let section = library.section.filter(|_| !library.is_searching());
-    use_effect_with(section, {
-        let page = page.clone();
-        move |_| {
-            with_library(&page, |_| {});
-            page.send(PageRequest::Load(library::CATALOGUE));
-            element_by_testid("library").iter().for_each(|it| it.set_scroll_top(0));
-        }
+    use_watch(section, page.clone(), move |_, page| {
+        with_library(&page, |_| {});
+        page.send(PageRequest::Load(library::CATALOGUE));
+        element_by_testid("library").iter().for_each(|it| it.set_scroll_top(0));
     });
     use_effect_with(library.section.map(Section::place), |place| {
-        place.iter().for_each(|_| focus_by_testid("library"));
+        place.iter().for_each(|_| focus(element_by_testid("library")));
     });
     let lists_drills = use_state(|| false);
 
@@ -154,9 +145,9 @@ fn LibraryPage(props: &Props) -> Html {
         }
         _ => library.load_error.clone(),
     };
-    use_effect_with((section.is_none() && listing.is_some()).then(language::current_code), {
-        let page = page.clone();
-        move |language| language.iter().for_each(|_| load_translated_documents(&page))
+    let watched = (section.is_none() && listing.is_some()).then(language::current_code);
+    use_watch(watched, page.clone(), move |language, page| {
+        language.iter().for_each(|_| load_translated_documents(&page))
     });
 
     let lists = match (&listing, section) {
@@ -202,11 +193,14 @@ fn render_running(page: &ActivityHandle, state: &State) -> Html {
         };
         let is_near =
             activity.has_kind_of(&state.activity) || state.page.library.section == Some(listed_in);
-        is_near.then(|| html! {
-            <p key={testid} class="callout">
-                <span>{ say("Still running:") }{ " " }{ title }</span>
-                { page.render_button(say("Go back to it"), "link-like", testid, activity.link()) }
-            </p>
+        is_near.then(|| {
+            html! {
+                <p key={testid} class="callout">
+                    <span>{ say("Still running:") }{ " " }{ title }</span>
+                    { button(testid, say("Go back to it")).class("link-like")
+                        .on_click(page.callback(activity.link())) }
+                </p>
+            }
         })
     };
     page.running_activities().into_iter().filter_map(callout).collect()
@@ -216,11 +210,9 @@ fn render_running(page: &ActivityHandle, state: &State) -> Html {
 fn forward_letter(event: KeyboardEvent) {
     let key = event.key();
     let is_letter = key.len() == 1 && key.bytes().all(|byte| byte.is_ascii_alphabetic());
-    let is_typing = event
-        .target_dyn_into::<web_sys::Element>()
-        .is_some_and(|it| it.matches("input, textarea, select").unwrap_or(false));
+    let is_typing = closest(&event, "input, textarea, select").is_some();
     if is_letter && !is_typing && !event.ctrl_key() && !event.meta_key() && !event.alt_key() {
-        focus_by_testid("library-search");
+        focus(element_by_testid("library-search"));
     }
 }
 
@@ -237,14 +229,8 @@ pub(crate) fn render_head(title: AttrValue, text: AttrValue, buttons: Html) -> H
     }
 }
 
-fn focus_by_testid(testid: &str) {
-    if let Some(element) = element_by_testid(testid) {
-        let _ = element.focus();
-    }
-}
-
 #[derive(Properties, PartialEq)]
-pub(crate) struct NextLessonProps {
+pub(crate) struct LearnerProps {
     pub(crate) page: ActivityHandle,
     pub(crate) library: Rc<Library>,
     pub(crate) learner: Rc<Learner>,
@@ -252,8 +238,7 @@ pub(crate) struct NextLessonProps {
 
 /// A few words about the lesson that the welcome strip leads to.
 #[component]
-pub(crate) fn NextLesson(props: &NextLessonProps) -> Html {
-    let NextLessonProps { page, library, learner } = props;
+pub(crate) fn NextLesson(LearnerProps { page, library, learner }: &LearnerProps) -> Html {
     // A new learner begins with the first lesson, so the library is not worth its download.
     let is_new = learner.progress.is_empty() && learner.progress.latest_lesson.is_none();
     use_effect_with((is_new, page.clone()), |(is_new, page)| {
@@ -278,7 +263,7 @@ pub(crate) fn render_welcome_review(page: &ActivityHandle, state: &State) -> Htm
 }
 
 #[component]
-fn WelcomeReview(NextLessonProps { page, library, learner }: &NextLessonProps) -> Html {
+fn WelcomeReview(LearnerProps { page, library, learner }: &LearnerProps) -> Html {
     match review(None, &learner.drills, library.patterns(), today()) {
         Ok(review) => render_review_button(page, &review, "welcome-review"),
         Err(_) => html! { <span hidden=true /> },

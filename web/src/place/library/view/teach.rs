@@ -2,7 +2,6 @@
 
 use super::{Listing, render_head};
 use crate::activity::handle::ActivityHandle;
-use crate::activity::handle::render_button;
 use crate::activity::lesson::localised_card_text;
 use crate::activity::link::Link;
 use crate::activity::workbench::page::PageEvent;
@@ -10,7 +9,8 @@ use crate::browser::dom::focus_diagram;
 use crate::browser::language::{fill, say};
 use crate::place::demonstration::{make_demonstration, render_drafts};
 use crate::place::presenting::set_presenting;
-use crate::widgets::icons::{Icon, render_icon};
+use crate::widgets::button::button;
+use crate::widgets::icons::{Icon, render_labelled};
 use crate::widgets::text::render_code_spans;
 use draw::library::is_demonstration;
 use frame::LessonCard;
@@ -29,7 +29,8 @@ impl Listing<'_> {
                     say("Demonstrations"),
                     say("Present one as slides. Let the class vote on a question, then press \u{2192} for \
                          each next slide."),
-                    render_button(self.page, make, "primary", "demonstration-make", make_demonstration),
+                    button("demonstration-make", make).class("primary")
+                        .on_click(self.page.on_click(make_demonstration)),
                 ) }
                 { render_drafts(self.page) }
                 <ul class="cards of-demonstrations">{ for cards.map(|it| self.render_demonstration(it)) }</ul>
@@ -84,11 +85,9 @@ impl Listing<'_> {
             <li key={id.clone()} class="card">
                 { about }
                 <div class="verbs">
-                    <button data-testid={format!("present-{id}")} onclick={start(true)}>
-                        { render_icon(Icon::Play) }
-                        <span>{ say("Present") }</span>
-                    </button>
-                    <button class="borderless" data-testid={testid} onclick={start(false)}>{ label }</button>
+                    { button(format!("present-{id}"), render_labelled(Icon::Play, say("Present")))
+                        .on_click(start(true)) }
+                    { button(testid, label).class("borderless").on_click(start(false)) }
                 </div>
             </li>
         }

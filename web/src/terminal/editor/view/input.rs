@@ -1,11 +1,12 @@
 //! Turns the browser's keyboard, clipboard, input method and mouse events into editor input.
 
 use super::session::Handle;
-use crate::browser::dom::{has_modal_dialog, is_mac};
+use crate::browser::dom::{get_property, has_modal_dialog, is_mac};
 use crate::terminal::key_names::key_name;
 use crate::widgets::size::SizeObserver;
 use editor::{Key, Mode};
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
+use gloo::utils::window;
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
@@ -46,7 +47,7 @@ struct InputHandler {
 type Handler = fn(&InputHandler, &Event);
 
 pub(super) fn listen(handle: &Handle) -> Option<Listeners> {
-    let window = web_sys::window()?;
+    let window = window();
     let field = handle.text_area()?;
     let (is_ctrl_down, is_filling, drag_cell, wheel_remainder_px) = Default::default();
     let input = Rc::new(InputHandler {
@@ -90,10 +91,6 @@ pub(super) fn listen(handle: &Handle) -> Option<Listeners> {
     let saver =
         gloo::timers::callback::Interval::new(DRAFT_INTERVAL_MS, move || saved.store_draft());
     Some(Listeners { handle: handle.clone(), _events: events.into(), _size: size, _saver: saver })
-}
-
-fn event_property(event: &Event, name: &str) -> JsValue {
-    js_sys::Reflect::get(event, &name.into()).unwrap_or_default()
 }
 
 impl InputHandler {
@@ -213,7 +210,7 @@ impl InputHandler {
     }
 
     fn on_key_up(&self, event: &Event) {
-        self.is_ctrl_down.set(event_property(event, "ctrlKey").is_truthy());
+        self.is_ctrl_down.set(get_property(event, "ctrlKey").is_truthy());
         if self.is_plain_editor() {
             self.handle.sync_from_field();
         }
@@ -230,14 +227,14 @@ impl InputHandler {
     /// because that is how programs fill a text area.
     fn on_before_input(&self, event: &Event) {
         if !event.cancelable()
-            || event_property(event, "isComposing").is_truthy()
+            || get_property(event, "isComposing").is_truthy()
             || self.handle.sync_from_field()
         {
             return;
         }
         if !self.is_all_selected() {
             event.prevent_default();
-            match event_property(event, "data").as_string() {
+            match get_property(event, "data").as_string() {
                 Some(text) if text.chars().count() > 1 => {
                     self.handle.update(|editor| editor.paste(&text))
                 }
@@ -251,7 +248,7 @@ impl InputHandler {
     }
 
     fn on_input(&self, event: &Event) {
-        if self.is_plain_editor() || !event_property(event, "isComposing").is_truthy() {
+        if self.is_plain_editor() || !get_property(event, "isComposing").is_truthy() {
             self.handle.sync_from_field();
         }
     }
@@ -262,7 +259,7 @@ impl InputHandler {
             self.handle.sync_from_field();
         } else {
             self.handle.restore_value();
-            self.type_text(&event_property(event, "data").as_string().unwrap_or_default());
+            self.type_text(&get_property(event, "data").as_string().unwrap_or_default());
         }
     }
 
@@ -309,16 +306,16 @@ impl InputHandler {
     }
 
     fn on_wheel(&self, event: &Event) {
-        let zooms = event_property(event, "ctrlKey").is_truthy();
+        let zooms = get_property(event, "ctrlKey").is_truthy();
         let Some((_, height)) =
             self.handle.cell_size().filter(|_| !self.is_plain_editor() && !zooms)
         else {
             return;
         };
         event.prevent_default();
-        let unit = if event_property(event, "deltaMode").is_truthy() { height } else { 1.0 };
+        let unit = if get_property(event, "deltaMode").is_truthy() { height } else { 1.0 };
         let pixels = self.wheel_remainder_px.get()
-            + unit * event_property(event, "deltaY").as_f64().unwrap_or(0.0);
+            + unit * get_property(event, "deltaY").as_f64().unwrap_or(0.0);
         let lines = (pixels / height) as isize;
         self.wheel_remainder_px.set(pixels - lines as f64 * height);
         self.handle.update(|editor| editor.scroll(lines));

@@ -11,6 +11,8 @@ mod session;
 use super::OpenFile;
 use crate::browser::language::{fill, say};
 use crate::terminal::TerminalHandle;
+use crate::widgets::button::button;
+use crate::widgets::{keep, use_watch};
 use draw::texts;
 use editor::{Highlight, Row, Style};
 use session::{Handle, Nodes, Session};
@@ -36,21 +38,15 @@ pub(crate) fn Editor(props: &Props) -> Html {
         Handle::new(&props.terminal, editing, &nodes, Rc::new(move || redraw.force_update()))
     });
     let identity = handle.as_ref().map(Handle::identity);
-    use_effect_with(identity, {
-        let handle = handle.clone();
-        let nodes = nodes.clone();
-        move |_| {
-            nodes.set_open(handle.is_some());
-            let listeners = handle.map(|handle| {
-                handle.show();
-                input::listen(&handle)
-            });
-            move || drop(listeners)
-        }
+    use_watch(identity, (handle.clone(), nodes.clone()), move |_, (handle, nodes)| {
+        nodes.set_open(handle.is_some());
+        keep(handle.map(|handle| {
+            handle.show();
+            input::listen(&handle)
+        }))
     });
-    use_effect_with(props.editing.clone(), {
-        let handle = handle.clone();
-        move |_| handle.iter().for_each(Handle::receive_reply)
+    use_watch(props.editing.clone(), handle.clone(), move |_, handle| {
+        handle.iter().for_each(Handle::receive_reply)
     });
     let on = |action: fn(&Handle)| {
         let handle = handle.clone();
@@ -113,23 +109,13 @@ pub(crate) fn Editor(props: &Props) -> Html {
                     { session.map(format_cursor_position) }
                 </span>
                 <div class="editor-buttons">
-                    <button
-                        class="editor-switch"
-                        data-testid="editor-plain"
-                        onclick={on(Handle::toggle_plain)}
-                    >
-                        { if is_plain { fill("Use {0} keys", &[&program]).into() } else { say("Plain editor") } }
-                    </button>
-                    <button data-testid="editor-close" onclick={on(Handle::close)}>
-                        { say(if is_changed { "Discard changes" } else { "Close" }) }
-                    </button>
-                    <button
-                        class="editor-save"
-                        data-testid="editor-save"
-                        onclick={on(Handle::save)}
-                    >
-                        { say("Save and close") }
-                    </button>
+                    { button("editor-plain",
+                        if is_plain { fill("Use {0} keys", &[&program]).into() } else { say("Plain editor") })
+                        .class("editor-switch").on_click(on(Handle::toggle_plain)) }
+                    { button("editor-close", say(if is_changed { "Discard changes" } else { "Close" }))
+                        .on_click(on(Handle::close)) }
+                    { button("editor-save", say("Save and close")).class("editor-save")
+                        .on_click(on(Handle::save)) }
                 </div>
             </div>
         </dialog>

@@ -5,8 +5,9 @@
 //! followed by keys that are meant as text.
 
 use super::draft::Draft;
-use crate::browser::dom::element_by_testid;
+use crate::browser::dom::{element_by_testid, focus, is_touch_screen};
 use crate::terminal::editor::OpenFile;
+use crate::terminal::editor::view::PROBE;
 use crate::terminal::{TerminalHandle, TerminalRequest};
 use editor::{Editor, Effect, Mode, Pos};
 use frame::ToLab;
@@ -36,9 +37,7 @@ impl Nodes {
         let Some(dialog) = self.dialog.cast::<HtmlDialogElement>() else { return };
         let had_focus = dialog.matches(":focus-within").unwrap_or(false);
         dialog.set_open(is_open);
-        if let Some(input) = element_by_testid("console-input").filter(|_| had_focus && !is_open) {
-            let _ = input.focus();
-        }
+        focus(element_by_testid("console-input").filter(|_| had_focus && !is_open));
     }
 }
 
@@ -75,13 +74,12 @@ impl Session {
         if let Some(text) = draft.load().filter(|_| editing.is_revealed()) {
             editor.set_text(&text);
         }
-        let query =
-            web_sys::window().and_then(|window| window.match_media("(pointer: coarse)").ok()?);
+
         Session {
             editor,
             draft,
             program: if editing.launch.program == "nano" { "nano" } else { "vi" },
-            is_plain: query.is_some_and(|query| query.matches()),
+            is_plain: is_touch_screen(),
             value: String::new(),
             version: None,
             is_exact: false,
@@ -219,9 +217,7 @@ impl Handle {
     /// The width and height of a cell in pixels.
     pub(super) fn cell_size(&self) -> Option<(f64, f64)> {
         let probe = self.nodes.probe.cast::<Element>()?.get_bounding_client_rect();
-        (probe.width() > 0.0).then(|| {
-            (probe.width() / crate::terminal::editor::view::PROBE.len() as f64, probe.height())
-        })
+        (probe.width() > 0.0).then(|| (probe.width() / PROBE.len() as f64, probe.height()))
     }
 
     pub(super) fn resize(&self) {
@@ -361,7 +357,7 @@ impl Handle {
         }
         let text =
             if session.has_plain_changes { session.value.clone() } else { session.editor.text() };
-        session.draft.save(&text);
+        session.draft.save(&text, crate::browser::now_ms());
     }
 
     pub(super) fn close(&self) {

@@ -7,6 +7,7 @@ use crate::terminal::TerminalRequest;
 use crate::terminal::completion::{TabCompletion, TabOutcome};
 use crate::terminal::key_names::key_name;
 use crate::terminal::line_editor::{Effect, Key};
+use gloo::utils::window;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement, KeyboardEvent};
 
@@ -181,6 +182,6 @@ fn has_selection(field: &HtmlTextAreaElement) -> bool {
 
 /// Nothing has the focus, and no click has chosen a part of the page for the arrow keys to scroll.
 fn is_page_untouched(target: &Element) -> bool {
-    let selection = web_sys::window().and_then(|it| it.get_selection().ok()?);
+    let selection = window().get_selection().ok().flatten();
     target.tag_name() == "BODY" && selection.is_none_or(|it| it.anchor_node().is_none())
 }

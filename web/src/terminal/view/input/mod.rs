@@ -12,9 +12,11 @@ use crate::browser::language::{fill, say};
 use crate::terminal::completion::{Line, TabCompletion};
 use crate::terminal::line_editor::{History, LineEditor};
 use crate::terminal::{TerminalHandle, TerminalRequest};
+use crate::widgets::{callback, keep, use_watch};
 use frame::Completion;
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::timers::callback::Timeout;
+use gloo::utils::{document, window};
 use keys::KeyHandler;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -89,12 +91,9 @@ pub(crate) fn InputLine(props: &Props) -> Html {
     let field = use_node_ref();
     let typing = use_mut_ref(InputState::default);
     let redraw = use_force_update();
-    use_effect_with(props.shown && props.is_active, {
-        let field = field.clone();
-        move |shown| {
-            if let (true, Some(field)) = (*shown, field.cast::<HtmlElement>()) {
-                let _ = field.focus();
-            }
+    use_watch(props.shown && props.is_active, field.clone(), move |shown, field| {
+        if let (true, Some(field)) = (*shown, field.cast::<HtmlElement>()) {
+            let _ = field.focus();
         }
     });
     // Also re-renders the parts that depend on the line.
@@ -110,58 +109,43 @@ pub(crate) fn InputLine(props: &Props) -> Html {
             redraw.force_update();
         })
     };
-    use_effect_with(props.completion_reply.clone(), {
-        let change = change.clone();
-        let terminal = props.terminal.clone();
-        let typing = typing.clone();
-        let is_active = props.is_active;
-        move |completed: &Option<Rc<(u64, Completion)>>| {
-            // The row of words asks for completions too, and writing to the field disturbs typing.
-            let is_awaited = matches!(typing.borrow().tab, TabCompletion::Pending { .. });
-            if let Some(completed) = completed.as_ref().filter(|_| is_active && is_awaited) {
-                change(&|typing| apply_completion(&terminal, typing, completed));
-            }
+    let watched = props.completion_reply.clone();
+    let own = (change.clone(), props.terminal.clone(), typing.clone(), props.is_active);
+    use_watch(watched, own, move |completed, (change, terminal, typing, is_active)| {
+        // The row of words asks for completions too, and writing to the field disturbs typing.
+        let is_awaited = matches!(typing.borrow().tab, TabCompletion::Pending { .. });
+        if let Some(completed) = completed.as_ref().filter(|_| is_active && is_awaited) {
+            change(&|typing| apply_completion(&terminal, typing, completed));
         }
     });
-    use_effect_with(props.insert.clone(), {
-        let change = change.clone();
-        let field = field.clone();
-        let is_active = props.is_active;
-        move |insert: &Option<Rc<(u64, String)>>| {
-            if let (true, Some(insert), Some(field)) =
-                (is_active, insert, field.cast::<HtmlElement>())
-                && !APPLIED_INSERT
-                    .replace(Some(insert.clone()))
-                    .is_some_and(|it| Rc::ptr_eq(&it, insert))
-            {
-                change(&|typing| typing.editor.set_line(&insert.1, insert.1.len()));
-                // Deferred, because a closing dialog first restores the previous focus.
-                Timeout::new(0, move || drop(field.focus())).forget();
-            }
+    let own = (change.clone(), field.clone(), props.is_active);
+    use_watch(props.insert.clone(), own, move |insert, (change, field, is_active)| {
+        if let (true, Some(insert), Some(field)) = (is_active, insert, field.cast::<HtmlElement>())
+            && !APPLIED_INSERT
+                .replace(Some(insert.clone()))
+                .is_some_and(|it| Rc::ptr_eq(&it, insert))
+        {
+            change(&|typing| typing.editor.set_line(&insert.1, insert.1.len()));
+            // Deferred, because a closing dialog first restores the previous focus.
+            Timeout::new(0, move || drop(field.focus())).forget();
         }
     });
-    let pick = {
-        let change = change.clone();
-        Callback::from(move |index: usize| {
-            change(&|typing| {
-                if let Some(line) = typing.tab.pick_candidate(index) {
-                    typing.set_line(line);
-                }
-            });
-        })
-    };
+    let pick = callback!([change], move |index: usize| {
+        change(&|typing| {
+            if let Some(line) = typing.tab.pick_candidate(index) {
+                typing.set_line(line);
+            }
+        });
+    });
     use_stray_keys(props, &field, &typing, &redraw);
     let handlers = Handlers::new(props, &typing, redraw);
     let typing = typing.borrow();
     let prompt = typing.editor.search_prompt().map_or(props.prompt.clone(), AttrValue::from);
     let entry = use_node_ref();
-    use_effect_with(prompt.chars().map(editor::cell_width).sum::<usize>(), {
-        let entry = entry.clone();
-        move |length| indent_for_prompt(&entry, *length)
-    });
-    use_effect_with((typing.line(), typing.tab.clone()), {
-        let entry = entry.clone();
-        move |_| scroll_into_view(&entry)
+    let watched = prompt.chars().map(editor::cell_width).sum::<usize>();
+    use_watch(watched, entry.clone(), move |length, entry| indent_for_prompt(&entry, *length));
+    use_watch((typing.line(), typing.tab.clone()), entry.clone(), move |_, entry| {
+        scroll_into_view(&entry)
     });
     html! {
         <div class="input-line" ref={entry}>
@@ -185,7 +169,7 @@ fn use_stray_keys(
     let typing = typing.clone();
     let redraw = redraw.clone();
     use_effect_with(props.clone(), move |props| {
-        let document = web_sys::window().and_then(|it| it.document()).filter(|_| props.is_active);
+        let document = props.is_active.then(document);
         let props = props.clone();
         let on_key = move |event: &DomEvent| {
             let (Some(event), Some(field)) = (event.dyn_ref(), &field.cast()) else { return };
@@ -195,9 +179,7 @@ fn use_stray_keys(
             }
         };
         let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
-        let listener =
-            document.map(|it| EventListener::new_with_options(&it, "keydown", options, on_key));
-        move || drop(listener)
+        keep(document.map(|it| EventListener::new_with_options(&it, "keydown", options, on_key)))
     });
 }
 
@@ -344,8 +326,10 @@ fn apply_completion(
 }
 
 pub(crate) fn selected_text() -> String {
-    web_sys::window()
-        .and_then(|w| w.get_selection().ok().flatten())
+    window()
+        .get_selection()
+        .ok()
+        .flatten()
         .filter(|selection| !selection.is_collapsed())
         .map(|s| String::from(s.to_string()))
         .unwrap_or_default()

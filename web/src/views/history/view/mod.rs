@@ -3,6 +3,7 @@
 mod diagram;
 mod parts;
 
+use crate::browser::dom::field_value;
 use crate::browser::language::{current_language, fill, say};
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, use_report};
@@ -10,6 +11,7 @@ use crate::session::state::Subjects;
 use crate::views::ViewContext;
 use crate::widgets::extras::render_tools;
 use crate::widgets::size::use_drawing_size;
+use crate::widgets::{capture, use_watch};
 use diagram::{Selection, render_diagram};
 use draw::history::{
     Direction, HEADER_HEIGHT, View, footnotes, layout, parse_prefix, revisions_for_width,
@@ -17,7 +19,7 @@ use draw::history::{
 };
 use mvcc_report::Query;
 use std::rc::Rc;
-use web_sys::{Element, HtmlInputElement};
+use web_sys::Element;
 use yew::prelude::*;
 
 /// An idle page queries once a second, so that leases still count down second by second.
@@ -74,13 +76,10 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
     let row = at.map(|(row, _)| (diagram.keys[row].top, diagram.keys[row].height));
     let version = report.as_ref().and_then(|report| report.selected.as_ref());
     let version = version.filter(|(key, it)| selected == Some((key.clone(), it.mod_revision)));
-    use_effect_with((selected.clone(), version.is_some()), {
-        let area = area.clone();
-        move |_| {
-            row.zip(area.cast())
-                .into_iter()
-                .for_each(|((top, height), it)| scroll_to_row(&it, top, height))
-        }
+    use_watch((selected.clone(), version.is_some()), area.clone(), move |_, area| {
+        row.zip(area.cast())
+            .into_iter()
+            .for_each(|((top, height), it)| scroll_to_row(&it, top, height))
     });
     let onkeydown = {
         let diagram = Rc::clone(&diagram);
@@ -104,15 +103,11 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
             }
         }
     };
-    let oninput = {
-        let session = session.clone();
-        move |event: InputEvent| {
-            let typed = event.target_unchecked_into::<HtmlInputElement>().value();
-            let subjects = session.state().subjects.clone();
-            session
-                .request(Request::Subjects(Subjects { history_prefix: typed.into(), ..subjects }));
-        }
-    };
+    let oninput = capture!([session], move |event: InputEvent| {
+        let typed = field_value(&event);
+        let subjects = session.state().subjects.clone();
+        session.request(Request::Subjects(Subjects { history_prefix: typed.into(), ..subjects }));
+    });
     let notes = match &report {
         Some(report) => footnotes(report, &language),
         None if is_down => vec![fill("No member is running, so the history cannot be read.", &[])],

@@ -1,12 +1,12 @@
 //! The parts of the History tab around its diagram: paging, leases and the selected version.
 
 use super::diagram::Selection;
+use crate::browser::dom::field_value;
 use crate::browser::language::{current_language, say};
 use crate::session::connection_flags;
 use crate::session::handle::{Request, SessionHandle};
 use draw::history::{describe_version, get_command, lease_text};
 use mvcc_report::{Lease, Report, Version};
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// The controls that move the window, if the revisions do not all fit.
@@ -34,9 +34,7 @@ pub(super) fn render_pager(
             </button>
         }
     };
-    let oninput = go.reform(move |event: InputEvent| {
-        event.target_unchecked_into::<HtmlInputElement>().value().parse().unwrap_or(newest)
-    });
+    let oninput = go.reform(move |event: InputEvent| field_value(&event).parse().unwrap_or(newest));
     html! {
         <div class="history-pager" hidden={report.earlier.is_none() && report.later.is_none()}>
             { button("\u{2039}", say("Earlier revisions"), "history-earlier", report.earlier) }

@@ -11,12 +11,11 @@ use crate::session::poll::{Schedule, use_report};
 use crate::session::query::AllFacts;
 use crate::session::state::{SessionState, Subjects};
 use crate::views::ViewContext;
-use crate::widgets::ByIdentity;
-use crate::widgets::extras::render_tools;
-use crate::widgets::extras::{Extra, use_extras};
+use crate::widgets::button::button;
+use crate::widgets::extras::{Extra, render_tools, use_extras};
 use crate::widgets::player::{Button, Command, Player, Position};
-use crate::widgets::render_if;
 use crate::widgets::text::render_code_spans;
+use crate::widgets::{ByIdentity, render_if, use_watch};
 use draw::Caption;
 use draw::inside::{
     Picture, PowerCut, Report, Shrinkage, Step, Subject, has_just_started, subjects,
@@ -179,9 +178,8 @@ fn InsideView(props: &Props) -> Html {
     let choice = use_state_eq(|| None::<(Micros, Micros)>);
     let root = use_node_ref();
     let extras = use_extras();
-    use_effect_with((mode.clone(), visit.is_some()), {
-        let root = root.clone();
-        move |_| _ = reveal_active_part(&root)
+    use_watch((mode.clone(), visit.is_some()), root.clone(), move |_, root| {
+        _ = reveal_active_part(&root)
     });
     let set_mode = {
         let session = session.clone();
@@ -208,12 +206,9 @@ fn InsideView(props: &Props) -> Html {
         });
     let steps = visit.iter().flat_map(|(steps, _)| steps).map(Step::without_picture);
     use_walkthrough(props, is_following, begin, steps.collect());
-    use_effect_with(props.walkthrough.is_some(), {
-        let mode = chosen_mode.setter();
-        move |is_guided| {
-            if !is_guided && is_following {
-                mode.set(Mode::Present);
-            }
+    use_watch(props.walkthrough.is_some(), chosen_mode.setter(), move |is_guided, mode| {
+        if !is_guided && is_following {
+            mode.set(Mode::Present);
         }
     });
 
@@ -454,17 +449,11 @@ impl Controls<'_> {
                 None => set_mode.emit(Mode::Present),
             }
         };
-        html! {
-            <button
-                key={name.clone()}
-                translate="no"
-                aria-pressed={(*name == self.props.member).to_string()}
-                data-testid="inside-member"
-                {onclick}
-            >
-                { name }
-            </button>
-        }
+        button("inside-member", name)
+            .key(name.clone())
+            .pressed(*name == self.props.member)
+            .with("translate", "no")
+            .on_click(onclick)
     }
 
     fn render_choice(&self) -> Html {
@@ -542,15 +531,10 @@ impl Controls<'_> {
                     >
                         { player.position.replay_label() }
                     </span>
-                    <button
-                        class="danger"
-                        hidden={self.steps.is_empty()}
-                        data-testid="inside-cut"
-                        title={say("Opens a branch of the timeline at this moment")}
-                        onclick={self.steps.get(*step).map(|step| self.cut_callback(subject, step))}
-                    >
-                        { fill("Cut {0}'s power", &[member]) }
-                    </button>
+                    { button("inside-cut", fill("Cut {0}'s power", &[member])).class("danger")
+                        .title(say("Opens a branch of the timeline at this moment"))
+                        .hidden(self.steps.is_empty())
+                        .on_click(self.steps.get(*step).map(|step| self.cut_callback(subject, step))) }
                 </>
             },
             &Mode::AfterCut { parent, .. } => {
@@ -563,11 +547,7 @@ impl Controls<'_> {
                         plays: true,
                     }));
                 });
-                html! {
-                    <button data-testid="inside-undo" onclick={undo}>
-                        { say("Undo the power cut") }
-                    </button>
-                }
+                button("inside-undo", say("Undo the power cut")).on_click(undo)
             }
             Mode::Present => html! {},
         };

@@ -2,6 +2,7 @@
 
 use crate::browser::language::{current_language, say};
 use crate::session::handle::{Request, SessionHandle};
+use crate::widgets::capture;
 use crate::widgets::extras::{Extra, render_extra};
 use draw::inside::{Bar, KeyRow, Maintenance, Panel, Part, Picture, Report, Row, Tone, Topic};
 use draw::{Caption, Language};
@@ -111,14 +112,11 @@ impl Parts<'_> {
         let enter = point(Some(pointed));
         let leave = point(None);
         // A finger leaves as soon as it is lifted, so a tap explains until the focus moves on.
-        let onpointerleave = {
-            let leave = leave.clone();
-            move |event: PointerEvent| {
-                if event.pointer_type() == "mouse" {
-                    leave.emit(());
-                }
+        let onpointerleave = capture!([leave], move |event: PointerEvent| {
+            if event.pointer_type() == "mouse" {
+                leave.emit(());
             }
-        };
+        });
         html! {
             <button
                 {class}

@@ -5,25 +5,24 @@ pub(crate) mod row;
 mod v2_tree;
 
 use super::{KeyResults, KeysEvent, Keyspace, Kind, Row, Viewport, store_version};
-use crate::browser::dom::element_by_testid;
-use crate::browser::language::{fill, say};
-use crate::session::handle::Request;
-use crate::session::handle::SessionHandle;
-use crate::session::poll::Schedule;
-use crate::session::poll::use_report;
+use crate::browser::dom::{element_by_testid, field_value};
+use crate::browser::language::{fill, fill_plural, say};
+use crate::session::handle::{Request, SessionHandle};
+use crate::session::poll::{Schedule, use_report};
 use crate::session::why_button::render_why_button;
 use crate::views::ViewContext;
-use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::extras::render_tools;
 use crate::widgets::size::use_size;
 use crate::widgets::text::render_code_spans;
+use crate::widgets::{ByIdentity, callback, capture};
 use draw::{plural, texts};
 use frame::KeyQuery;
 use row::{render_detail, render_header, render_row};
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, HtmlInputElement};
+use web_sys::{Element, HtmlElement};
 use why::Question;
 use yew::prelude::*;
 
@@ -155,16 +154,12 @@ fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys) }: &PanelProps) 
             report_viewport(&grid, &panel);
         }
     });
-    let onkeydown = {
-        let panel = panel.clone();
-        let grid = grid.clone();
-        Callback::from(move |event: KeyboardEvent| {
-            let is_taken = grid.cast().is_some_and(|grid| handle_key(&panel, &grid, &event));
-            if is_taken {
-                event.prevent_default();
-            }
-        })
-    };
+    let onkeydown = callback!([panel, grid], move |event: KeyboardEvent| {
+        let is_taken = grid.cast().is_some_and(|grid| handle_key(&panel, &grid, &event));
+        if is_taken {
+            event.prevent_default();
+        }
+    });
     let is_open = keys.detail.is_some();
     let key = keys.detail.as_deref().map(|it| String::from_utf8_lossy(it).into_owned());
     let show_history = session.callback(Request::KeyHistory(key.unwrap_or_default()));
@@ -174,19 +169,13 @@ fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys) }: &PanelProps) 
                 { render_tools(&[], html! {
                     <div class="keys-tools" hidden={is_open}>
                         { render_toolbar(panel, keys) }
-                        <button
-                            data-testid="keys-history"
-                            onclick={session.callback(Request::KeyHistory(keys.prefix.clone()))}
-                        >
-                            { say("History") }
-                        </button>
+                        { button("keys-history", say("History"))
+                            .on_click(session.callback(Request::KeyHistory(keys.prefix.clone()))) }
                     </div>
                 }) }
                 <div class="keys-tools" hidden={!is_open}>
                     { render_button(panel, BACK, "key-back", None, KeysEvent::Detail(None)) }
-                    <button key="history" data-testid="key-history" onclick={show_history}>
-                        { say("History") }
-                    </button>
+                    { button("key-history", say("History")).key("history").on_click(show_history) }
                     <span key="why" class="why-slot">
                         {
                             for keys.detail.iter().map(|key| {
@@ -243,15 +232,8 @@ fn render_button(
 }
 
 fn render_toolbar(panel: &Panel, keys: &Keyspace) -> Html {
-    let oninput = {
-        let panel = panel.clone();
-        Callback::from(move |event: InputEvent| {
-            let input = event.target().and_then(|t| t.dyn_into::<HtmlInputElement>().ok());
-            if let Some(input) = input {
-                panel.reduce(KeysEvent::Prefix(input.value()));
-            }
-        })
-    };
+    let oninput =
+        capture!([panel], move |it: InputEvent| panel.reduce(KeysEvent::Prefix(field_value(&it))));
     let sorted = keys.is_sorted;
     html! {
         <>
@@ -281,7 +263,7 @@ fn format_status(keys: &Keyspace) -> String {
         Some(seen) => seen,
     };
     let count = if seen.fetched_for.0.is_empty() {
-        fill(plural(seen.key_count, "{0} key", "{0} keys"), &[&seen.key_count])
+        fill_plural(seen.key_count, "{0} key", "{0} keys")
     } else {
         fill(
             plural(seen.unfiltered_count, "{0} of {1} key", "{0} of {1} keys"),
@@ -315,19 +297,12 @@ fn render_rows(panel: &Panel, keys: &Keyspace, node: NodeRef) -> Html {
         let px = rows as u64 * u64::from(viewport.row_px.unsigned_abs());
         html! { <svg class="space" width="1" height={px.to_string()} aria-hidden="true" /> }
     };
-    let onscroll = {
-        let panel = panel.clone();
-        let node = node.clone();
-        Callback::from(move |_: yew::Event| {
-            if let Some(grid) = node.cast() {
-                report_viewport(&grid, &panel);
-            }
-        })
-    };
-    let onclick = {
-        let panel = panel.clone();
-        Callback::from(move |event: MouseEvent| handle_click(&panel, &event))
-    };
+    let onscroll = callback!([panel, node], move |_: yew::Event| {
+        if let Some(grid) = node.cast() {
+            report_viewport(&grid, &panel);
+        }
+    });
+    let onclick = callback!([panel], move |event: MouseEvent| handle_click(&panel, &event));
     let is_empty = count == 0;
     let is_open = keys.detail.is_some();
     let empty = if keys.prefix.is_empty() {

@@ -1,11 +1,11 @@
 //! One row of the key panel's grid, and the details of one key.
 
-use crate::browser::language::{fill, say};
+use crate::browser::language::{fill, fill_plural, say};
 use crate::views::keys::{Keyspace, Kind, Row};
 use crate::widgets::text::render_facts_list;
 use draw::byte_text::{display_bytes, display_key, truncate_line};
 use draw::registry::resources::note_for_key;
-use draw::{plural, texts};
+use draw::texts;
 use yew::prelude::*;
 use yew::virtual_dom::Key;
 
@@ -106,7 +106,7 @@ fn render_cells(row: &Row, is_open: bool, is_sorted: bool) -> Html {
         render_cell("key", format!("{sign}{}", truncate_line(&name, SHOWN_CHARS_MAX, false)));
     let note = special_key_note(&pair.key);
     if row.kind == Kind::Prefix {
-        let count = fill(plural(pair.below, "{0} key", "{0} keys"), &[&pair.below]);
+        let count = fill_plural(pair.below, "{0} key", "{0} keys");
         return html! { <>{ name }{ render_cell("amount", count) }{ render_cell("note", note) }</> };
     }
     let lease = match pair.lease {
@@ -136,7 +136,7 @@ pub(crate) fn render_detail(key: &[u8], keys: &Keyspace) -> Html {
     let note = special_key_note(key);
     let is_cut = (pair.value.len() as u64) < pair.value_bytes;
     let (value, is_escaped) = display_bytes(&pair.value, is_cut);
-    let mut about = fill(plural(pair.value_bytes, "{0} byte", "{0} bytes"), &[&pair.value_bytes]);
+    let mut about = fill_plural(pair.value_bytes, "{0} byte", "{0} bytes");
     for (is_so, text) in texts([
         (pair.value.starts_with(KUBERNETES_MAGIC), "{0}, a Kubernetes object in protobuf"),
         (is_escaped, "{0}; unprintable bytes are shown as \\x00"),

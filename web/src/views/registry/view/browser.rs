@@ -5,10 +5,11 @@ use super::directory::Directory;
 use super::key_tree::KeyTree;
 use super::squares::SquaresView;
 use super::treemap::Treemap;
+use crate::browser::dom::field_value;
 use crate::browser::language::{fill, say};
 use crate::widgets::ByIdentity;
-use crate::widgets::extras::Selection;
-use crate::widgets::extras::{Extra, use_extras};
+use crate::widgets::button::button;
+use crate::widgets::extras::{Extra, Selection, use_extras};
 use crate::widgets::icons::{Icon, render_icon};
 use draw::registry::closeup::Closeup;
 use draw::registry::explorer::{Action, Explorer, Node};
@@ -20,7 +21,7 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, HtmlInputElement};
+use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 const PICTURES: [(KeyPicture, &str, &str); 3] = [
@@ -150,16 +151,10 @@ pub(crate) fn KeyBrowser(props: &Props) -> Html {
                     aria-label={say("Value inspector")}
                     hidden={!has_aside}
                 >
-                    <button
-                        class="borderless square registry-close"
-                        hidden={!has_key}
-                        title={say("Close")}
-                        aria-label={say("Close")}
-                        data-testid="registry-back"
-                        onclick={handle.action_callback(Action::Deselect)}
-                    >
-                        { render_icon(Icon::Close) }
-                    </button>
+                    { button("registry-back", render_icon(Icon::Close))
+                        .class("borderless square registry-close").title(say("Close"))
+                        .label(say("Close")).hidden(!has_key)
+                        .on_click(handle.action_callback(Action::Deselect)) }
                     { content }
                     { command }
                 </aside>
@@ -251,19 +246,12 @@ fn render_tools(
         KeyPicture::Squares => false,
         KeyPicture::Sizes => extras.has(Extra::Tools) || !explorer.filter.is_empty(),
     };
-    let oninput = props.explorer.on_action.reform(|event: InputEvent| {
-        Action::Filter(event.target_unchecked_into::<HtmlInputElement>().value())
-    });
+    let oninput =
+        props.explorer.on_action.reform(|event: InputEvent| Action::Filter(field_value(&event)));
     let button = |(picture, title, testid): (KeyPicture, &'static str, &'static str)| {
-        html! {
-            <button
-                aria-pressed={(picture == props.picture).to_string()}
-                data-testid={testid}
-                onclick={props.on_picture.reform(move |_| picture)}
-            >
-                { say(title) }
-            </button>
-        }
+        button(testid, say(title))
+            .pressed(picture == props.picture)
+            .on_click(props.on_picture.reform(move |_| picture))
     };
     html! {
         <div class="registry-pictures" hidden={is_following}>

@@ -2,7 +2,7 @@
 //! right, with an explanation of the selected one.
 
 use super::RegistryController;
-use crate::browser::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill, fill_plural, say};
 use crate::views::registry::Registry;
 use crate::widgets::text::render_code_spans;
 use draw::plural;
@@ -58,7 +58,7 @@ pub(super) fn render_clients(registry: &Registry, panel: &RegistryController) ->
         html! { <path {class} d={link_path(at, callers.len())} /> }
     };
     let members = panel.session.state().frame.members.len() as u64;
-    let members = fill(plural(members, "{0} member", "{0} members"), &[&members]);
+    let members = fill_plural(members, "{0} member", "{0} members");
     let caller = callers.iter().find(|caller| selected == Some(caller_id(caller).as_str()));
     let title = caller
         .map(|caller| caller_label(caller, &current_language()))

@@ -3,6 +3,7 @@
 
 use super::ExplorerHandle;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::button::plain_button;
 use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::text::render_code_spans;
 use draw::registry::explorer::{Action, Explorer, Node};
@@ -97,9 +98,8 @@ fn render_key_layout(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
         exists.then(|| {
             html! {
                 <li key={directory} class={Category::for_path(&path).class()}>
-                    <button onclick={handle.action_callback(Action::Zoom(node))}>
-                        { render_key_pattern(directory, path.as_bytes(), explorer) }
-                    </button>
+                    { plain_button(render_key_pattern(directory, path.as_bytes(), explorer))
+                        .on_click(handle.action_callback(Action::Zoom(node))) }
                     <p class="hint">{ render_code_spans(&say(text)) }</p>
                 </li>
             }

@@ -1,12 +1,11 @@
 //! Follows one cause through its writes: the list of steps, each write as a diff, and Back and Next.
 
 use super::RegistryController;
-use crate::browser::language::{current_language, fill, say};
+use crate::browser::dom::field_value;
+use crate::browser::language::{current_language, fill, fill_plural, say};
 use crate::views::registry::Registry;
-use crate::widgets::extras::render_tools;
-use crate::widgets::extras::{Extra, render_extra};
+use crate::widgets::extras::{Extra, render_extra, render_tools};
 use crate::widgets::player::{Button, Command, Listing, Player, use_step_scroller};
-use draw::plural;
 use draw::registry::follow::{Chain, Step};
 use draw::registry::writes::{verb, writer_label};
 use draw::registry::yaml::{Edit, diff};
@@ -18,7 +17,7 @@ use yew::prelude::*;
 const CAUSE_CHARS_MAX: usize = 90;
 
 fn count_writes(count: usize) -> String {
-    fill(plural(count as u64, "{0} write", "{0} writes"), &[&count])
+    fill_plural(count as u64, "{0} write", "{0} writes")
 }
 
 /// `None` until something has been written that can be followed. Unless the user `is_alone`, only
@@ -43,7 +42,7 @@ pub(super) fn render_steps(
         }
     };
     let onchange = panel.update_callback(|it, event: Event| {
-        it.follow_chain(event.target_unchecked_into::<HtmlSelectElement>().value().parse().ok());
+        it.follow_chain(field_value(&event).parse().ok());
     });
     let count =
         |step: &Step| chain.is_command.then(|| count_writes(step.picture.writes.len()).into());

@@ -5,6 +5,7 @@ use super::ExplorerHandle;
 use crate::browser::language::{fill, say};
 use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::size::use_size;
+use crate::widgets::{capture, use_watch};
 use draw::byte_text::display_key;
 use draw::registry::explorer::{Action, Explorer};
 use draw::registry::format_count;
@@ -54,26 +55,22 @@ pub(super) fn KeyTree(Props { explorer: handle, no_match }: &Props) -> Html {
         entered.set(Some(column));
     });
 
-    let onkeydown = {
-        let handle = handle.clone();
-        let enter = enter.clone();
-        move |event: KeyboardEvent| {
-            let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key());
-            let target = event.target_unchecked_into::<Element>();
-            let column = target.get_attribute("data-column").and_then(|it| it.parse().ok());
-            let explorer = handle.state.borrow();
-            let column = column.unwrap_or_else(|| explorer.cursor_column());
-            let outcome = explorer.action_for_key(column, &event.key());
-            drop(explorer);
-            if let Some((column, action)) =
-                outcome.filter(|_| is_plain && target.tag_name() != "BUTTON")
-            {
-                event.prevent_default();
-                handle.on_action.emit(action);
-                enter.emit(column);
-            }
+    let onkeydown = capture!([handle, enter], move |event: KeyboardEvent| {
+        let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key());
+        let target = event.target_unchecked_into::<Element>();
+        let column = target.get_attribute("data-column").and_then(|it| it.parse().ok());
+        let explorer = handle.state.borrow();
+        let column = column.unwrap_or_else(|| explorer.cursor_column());
+        let outcome = explorer.action_for_key(column, &event.key());
+        drop(explorer);
+        if let Some((column, action)) =
+            outcome.filter(|_| is_plain && target.tag_name() != "BUTTON")
+        {
+            event.prevent_default();
+            handle.on_action.emit(action);
+            enter.emit(column);
         }
-    };
+    });
 
     let first = columns.len().saturating_sub(COLUMNS_MAX).min(entered_column.unwrap_or(usize::MAX));
     let is_empty = columns.first().is_none_or(|it| it.rows.is_empty());
@@ -127,19 +124,15 @@ fn KeyColumn(props: &ColumnProps) -> Html {
     let column = explorer.columns().get(*at).unwrap_or(&none);
     let row = list.cast::<Element>().and_then(|it| it.query_selector(".tree-row").ok()?);
     let row_px = row.map(|it| it.client_height()).filter(|px| *px > 0).unwrap_or(ROW_PX);
-    use_effect_with((column.directory.clone(), column.open, height > 0), {
-        let list = list.clone();
-        move |(_, open, _)| {
-            if let Some(list) = list.cast::<Element>() {
-                let top = (open.unwrap_or(0) as i32).saturating_mul(row_px);
-                list.set_scroll_top(list.scroll_top().max(top + row_px - height).min(top));
-            }
+    let watched = (column.directory.clone(), column.open, height > 0);
+    use_watch(watched, list.clone(), move |(_, open, _), list| {
+        if let Some(list) = list.cast::<Element>() {
+            let top = (open.unwrap_or(0) as i32).saturating_mul(row_px);
+            list.set_scroll_top(list.scroll_top().max(top + row_px - height).min(top));
         }
     });
-    let onscroll = {
-        let top_px = top_px.setter();
-        move |event: Event| top_px.set(event.target_unchecked_into::<Element>().scroll_top())
-    };
+    let onscroll = capture!([top_px = top_px.setter()], move |event: Event| top_px
+        .set(event.target_unchecked_into::<Element>().scroll_top()));
 
     let count = column.rows.len();
     let page = if height > 0 { (height / row_px) as usize } else { HIDDEN_ROWS };

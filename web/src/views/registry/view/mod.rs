@@ -22,9 +22,9 @@ use crate::browser::now_ms;
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, poll};
 use crate::views::View;
-use crate::widgets::ByIdentity;
 use crate::widgets::extras::{Extra, use_extras};
 use crate::widgets::player::{Autoplay, Position, STEP_MS, use_player};
+use crate::widgets::{ByIdentity, keep, use_watch};
 pub(crate) use browser::KeyBrowser;
 use browser::{ClusterParts, FollowedStep};
 use draw::registry::KeyPicture;
@@ -83,7 +83,6 @@ impl ExplorerHandle {
 struct RegistryController {
     session: SessionHandle,
     registry: Rc<RefCell<Registry>>,
-
     redraw: UseForceUpdateHandle,
 }
 
@@ -161,23 +160,16 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
     let panel = RegistryController {
         session: props.session.clone(),
         registry: use_mut_ref(Registry::default),
-
         redraw: use_force_update(),
     };
-    use_effect_with(props.epoch, {
-        let panel = panel.clone();
-        move |_| move || drop(panel.registry.take())
-    });
-    use_effect_with((props.epoch, props.view), {
-        let panel = panel.clone();
-        move |(_, view)| {
-            panel.registry.borrow_mut().set_view(*view);
-            panel.redraw.force_update();
-            let interval = view
-                .shows_kubernetes_data()
-                .then(|| poll(panel.session.clone(), SCHEDULE, move |_| panel.tick()));
-            move || drop(interval)
-        }
+    use_watch(props.epoch, panel.clone(), move |_, panel| move || drop(panel.registry.take()));
+    use_watch((props.epoch, props.view), panel.clone(), move |(_, view), panel| {
+        panel.registry.borrow_mut().set_view(*view);
+        panel.redraw.force_update();
+        keep(
+            view.shows_kubernetes_data()
+                .then(|| poll(panel.session.clone(), SCHEDULE, move |_| panel.tick())),
+        )
     });
     use_effect_with((props.epoch, props.commands.clone()), {
         let update = panel.update_callback(|registry, commands| registry.set_commands(&commands));

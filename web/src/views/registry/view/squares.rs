@@ -1,12 +1,12 @@
 //! One square per key or the boxes of a followed step, and the choice of a namespace.
 
 use super::ExplorerHandle;
+use crate::browser::dom::field_value;
 use crate::browser::language::{current_language, say};
-use crate::widgets::ByIdentity;
-use crate::widgets::extras::render_tools;
-use crate::widgets::extras::{Extra, render_extra, use_extras};
+use crate::widgets::extras::{Extra, render_extra, render_tools, use_extras};
 use crate::widgets::shapes::render_shapes;
-use crate::widgets::size::use_drawing_size;
+use crate::widgets::size::{drawing_scale, use_drawing_size};
+use crate::widgets::{ByIdentity, capture, keep, use_watch};
 use draw::byte_text::display_key;
 use draw::format_coordinate;
 use draw::registry::closeup::Closeup;
@@ -83,12 +83,8 @@ pub(super) fn SquaresView(props: &Props) -> Html {
         }
         drawing
     });
-    use_effect_with((drawing.is_lit, *relights), {
-        let relights = relights.setter();
-        move |&(is_lit, count)| {
-            let timeout = is_lit.then(|| Timeout::new(RELIGHT_MS, move || relights.set(count + 1)));
-            move || drop(timeout)
-        }
+    use_watch((drawing.is_lit, *relights), relights.setter(), move |&(is_lit, count), relights| {
+        keep(is_lit.then(|| Timeout::new(RELIGHT_MS, move || relights.set(count + 1))))
     });
     // A pane that scrolls keeps the step's subject in view.
     let subject_y = drawing.zoom.as_ref().and_then(|zoom| {
@@ -98,50 +94,35 @@ pub(super) fn SquaresView(props: &Props) -> Html {
     use_effect_with((pane.clone(), subject_y), move |(pane, y)| {
         if let Some((pane, y)) = pane.cast::<Element>().zip(*y) {
             pane.set_scroll_top(
-                (f64::from(y + SUBJECT_MARGIN_PX - height) * crate::widgets::size::drawing_scale())
-                    as i32,
+                (f64::from(y + SUBJECT_MARGIN_PX - height) * drawing_scale()) as i32,
             );
         }
     });
-    let square_at = {
-        let drawing = Rc::clone(&drawing);
-        move |event: &MouseEvent| {
-            let target = event.target_dyn_into::<Element>()?.closest("[data-index]").ok()??;
-            let index: usize = target.get_attribute("data-index")?.parse().ok()?;
-            drawing.squares.get(index).map(|it| Rc::clone(&it.key))
-        }
-    };
+    let square_at = capture!([drawing], move |event: &MouseEvent| {
+        let target = event.target_dyn_into::<Element>()?.closest("[data-index]").ok()??;
+        let index: usize = target.get_attribute("data-index")?.parse().ok()?;
+        drawing.squares.get(index).map(|it| Rc::clone(&it.key))
+    });
     let select = handle.on_action.reform(|key: Rc<[u8]>| Action::Select(Node::key(&key)));
     // `mouseover` also fires when a square moves under a resting pointer.
-    let onmousemove = {
-        let pointed = pointed.setter();
-        let square_at = square_at.clone();
-        move |event: MouseEvent| {
+    let onmousemove =
+        capture!([pointed = pointed.setter(), square_at], move |event: MouseEvent| {
             square_at(&event).into_iter().for_each(|key| pointed.set(Some(key)))
-        }
-    };
-    let onmouseleave = {
-        let pointed = pointed.setter();
-        move |_| pointed.set(None)
-    };
-    let onclick = {
-        let select = select.clone();
-        move |event: MouseEvent| square_at(&event).into_iter().for_each(|key| select.emit(key))
-    };
-    let onkeydown = {
-        let drawing = Rc::clone(&drawing);
-        let pointed = pointed.clone();
-        move |event: KeyboardEvent| {
-            match (event.key().as_str(), &*pointed) {
-                ("Enter" | " ", Some(key)) => select.emit(Rc::clone(key)),
-                (arrow, from) if arrow.starts_with("Arrow") => {
-                    pointed.set(drawing.neighbour(from.as_deref(), arrow))
-                }
-                _ => return,
+        });
+    let onmouseleave = capture!([pointed = pointed.setter()], move |_| pointed.set(None));
+    let onclick = capture!([select], move |event: MouseEvent| square_at(&event)
+        .into_iter()
+        .for_each(|key| select.emit(key)));
+    let onkeydown = capture!([drawing, pointed], move |event: KeyboardEvent| {
+        match (event.key().as_str(), &*pointed) {
+            ("Enter" | " ", Some(key)) => select.emit(Rc::clone(key)),
+            (arrow, from) if arrow.starts_with("Arrow") => {
+                pointed.set(drawing.neighbour(from.as_deref(), arrow))
             }
-            event.prevent_default();
+            _ => return,
         }
-    };
+        event.prevent_default();
+    });
     let find = |key: &[u8]| drawing.squares.iter().find(|it| *it.key == *key);
     let ring = |square: &DrawnSquare| {
         let [x, y, side] =
@@ -185,13 +166,10 @@ pub(super) fn SquaresView(props: &Props) -> Html {
 }
 
 fn render_namespaces(drawing: &Drawing, chosen: &UseStateHandle<Option<String>>) -> Html {
-    let onchange = {
-        let chosen = chosen.setter();
-        move |event: Event| {
-            let value = event.target_unchecked_into::<web_sys::HtmlSelectElement>().value();
-            chosen.set(Some(value).filter(|it| !it.is_empty()));
-        }
-    };
+    let onchange = capture!([chosen = chosen.setter()], move |event: Event| {
+        let value = field_value(&event);
+        chosen.set(Some(value).filter(|it| !it.is_empty()));
+    });
     let option = |name: &String| {
         html! {
             <option

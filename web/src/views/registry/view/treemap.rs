@@ -1,7 +1,10 @@
 //! The treemap, with its breadcrumb, its legend and the choice of what the area shows.
 
 use super::ExplorerHandle;
+use crate::browser::dom::focus;
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::button::{button, plain_button};
+use crate::widgets::callback;
 use crate::widgets::extras::render_tools;
 use crate::widgets::menu::render_menu;
 use crate::widgets::size::use_drawing_size;
@@ -80,47 +83,26 @@ pub(super) fn Treemap(Props { explorer: handle }: &Props) -> Html {
     categories.sort();
     categories.dedup();
     let own: Vec<Node> = tiles.iter().filter_map(|tile| tile.content.node.clone()).collect();
-    let on_action = {
-        let pane = pane.clone();
-        let on_action = handle.on_action.clone();
-        Callback::from(move |action: Action| {
-            // A zoom removes the focused tile.
-            if let Some(pane) =
-                pane.cast::<HtmlElement>().filter(|_| !matches!(action, Action::Select(_)))
-            {
-                let _ = pane.focus();
-            }
-            on_action.emit(action);
-        })
-    };
-    let onkeydown = {
-        let handle = handle.clone();
-        let on_action = on_action.clone();
-        Callback::from(move |event: KeyboardEvent| {
-            let outer = zoom_out_target(&handle.state.borrow());
-            if let Some(outer) =
-                outer.filter(|_| matches!(event.key().as_str(), "Escape" | "Backspace"))
-            {
-                event.prevent_default();
-                on_action.emit(Action::Zoom(outer));
-            }
-        })
-    };
+    let on_action = callback!([pane, on_action = handle.on_action], move |action: Action| {
+        // A zoom removes the focused tile.
+        focus(pane.cast::<HtmlElement>().filter(|_| !matches!(action, Action::Select(_))));
+        on_action.emit(action);
+    });
+    let onkeydown = callback!([handle, on_action], move |event: KeyboardEvent| {
+        let outer = zoom_out_target(&handle.state.borrow());
+        if let Some(outer) =
+            outer.filter(|_| matches!(event.key().as_str(), "Escape" | "Backspace"))
+        {
+            event.prevent_default();
+            on_action.emit(Action::Zoom(outer));
+        }
+    });
     let metric = |(metric, title, testid): (Metric, &'static str, &'static str)| {
         let is_on = explorer.metric == metric;
         // The page API describes `registry-bytes` as a toggle.
         let onclick =
             handle.action_callback(Action::SizeBy(if is_on { Metric::Keys } else { metric }));
-        html! {
-            <button
-                aria-pressed={is_on.to_string()}
-                title={say(metric.explanation())}
-                data-testid={testid}
-                {onclick}
-            >
-                { say(title) }
-            </button>
-        }
+        button(testid, say(title)).title(say(metric.explanation())).pressed(is_on).on_click(onclick)
     };
     let metrics = Html::from_iter(METRICS.map(metric));
     let chosen = METRICS.iter().find(|it| it.0 == explorer.metric).map_or("", |it| it.1);
@@ -175,24 +157,18 @@ fn render_breadcrumb(explorer: &Explorer, handle: &ExplorerHandle) -> Html {
         if zoom_out_target(explorer).is_none() {
             return html! { <b translate="no" data-key={path}>{ name }</b> };
         }
-        html! {
-            <button
-                translate="no"
-                data-key={path}
-                onclick={handle.action_callback(Action::Zoom(node))}
-            >
-                { name }
-            </button>
-        }
+        plain_button(name)
+            .with("translate", "no")
+            .with("data-key", path)
+            .on_click(handle.action_callback(Action::Zoom(node)))
     };
     html! {
         <nav class="treemap-path" aria-label={say("Zoom out")} data-testid="treemap-path">
             { for explorer.breadcrumb().into_iter().map(link) }
 
             if let Some(outer) = zoom_out_target(explorer) {
-                <button class="treemap-out" onclick={handle.action_callback(Action::Zoom(outer))}>
-                    { say("Zoom out") }
-                </button>
+                { plain_button(say("Zoom out")).class("treemap-out")
+                    .on_click(handle.action_callback(Action::Zoom(outer))) }
             }
         </nav>
     }

@@ -4,7 +4,9 @@
 use super::yaml::Yaml;
 use crate::browser::language::{fill, say};
 use crate::views::registry::SelectedValue;
+use crate::widgets::button::button;
 use crate::widgets::text::render_code_spans;
+use crate::widgets::{callback, use_watch};
 use draw::registry::value::{
     ByteHighlight, DUMP_MAX, DumpSection, Encoding, detect_encoding, hex_dump, is_secret,
 };
@@ -80,21 +82,17 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
         _ => None,
     };
     // The field is not controlled, so that a write to the key does not discard an edit.
-    use_effect_with((loaded.clone(), *is_editing), {
-        let field = field.clone();
-        move |(loaded, is_editing)| match field.cast::<HtmlTextAreaElement>() {
+    use_watch((loaded.clone(), *is_editing), field.clone(), move |(loaded, is_editing), field| {
+        match field.cast::<HtmlTextAreaElement>() {
             Some(field) if !is_editing => {
                 field.set_value(loaded.as_ref().map_or("", |it| &it.1.yaml))
             }
             _ => {}
         }
     });
-    use_effect_with(*is_editing, {
-        let field = field.clone();
-        move |is_editing| {
-            if let Some(field) = field.cast::<HtmlTextAreaElement>().filter(|_| *is_editing) {
-                let _ = (field.set_selection_range(0, 0), field.focus());
-            }
+    use_watch(*is_editing, field.clone(), move |is_editing, field| {
+        if let Some(field) = field.cast::<HtmlTextAreaElement>().filter(|_| *is_editing) {
+            let _ = (field.set_selection_range(0, 0), field.focus());
         }
     });
     let yaml = loaded.as_ref().map_or("", |it| &it.1.yaml);
@@ -121,11 +119,7 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
     let tab_button = |(own, title, testid): (Tab, &'static str, &'static str)| {
         let onclick = show(own, *is_editing);
         let title = if own == Tab::Yaml && is_text { texts("Text") } else { title };
-        html! {
-            <button aria-pressed={(own == tab).to_string()} data-testid={testid} {onclick}>
-                { say(title) }
-            </button>
-        }
+        button(testid, say(title)).pressed(own == tab).on_click(onclick)
     };
     let put = {
         let field = field.clone();
@@ -188,14 +182,8 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
             { props.actions.clone() }
             <div class="value-tabs">
                 { for TABS.map(tab_button) }
-                <button
-                    class="link-like"
-                    hidden={!can_edit || *is_editing}
-                    data-testid="letter-edit"
-                    onclick={show(Tab::Yaml, true)}
-                >
-                    { say("Edit") }
-                </button>
+                { button("letter-edit", say("Edit")).class("link-like")
+                    .hidden(!can_edit || *is_editing).on_click(show(Tab::Yaml, true)) }
             </div>
             <div class="value-slot">
                 <div
@@ -225,9 +213,7 @@ pub(crate) fn ValueInspector(props: &Props) -> Html {
                 }
                 <div class="value-buttons">
                     <p class="hint">{ say("This bypasses the API server and all its checks.") }</p>
-                    <button class="primary" data-testid="letter-put" onclick={put}>
-                        { say("Put into etcd") }
-                    </button>
+                    { button("letter-put", say("Put into etcd")).class("primary").on_click(put) }
                     <button onclick={show(Tab::Yaml, false)}>{ say("Cancel") }</button>
                 </div>
             </div>
@@ -253,13 +239,11 @@ fn render_summary(pair: &PairView, decoded: &DecodedValue, writer: Option<&str>)
         Encoding::Encrypted { key, .. } => {
             html! { <span class="chip">{ fill("with key {0}", &[key]) }</span> }
         }
-        Encoding::Unknown => {
-            html! {
-                <span class="chip warn" hidden={decoded.error.is_empty()}>
-                    { say("Not a Kubernetes object") }
-                </span>
-            }
-        }
+        Encoding::Unknown => html! {
+            <span class="chip warn" hidden={decoded.error.is_empty()}>
+                { say("Not a Kubernetes object") }
+            </span>
+        },
     };
     let written = match writer {
         Some(writer) => fill("Written by {0} at revision {1}.", &[&writer, &pair.mod_revision]),
@@ -320,10 +304,7 @@ fn HexDump(props: &BytesProps) -> Html {
         Encoding::Unknown if decoded.error.is_empty() => "This value is not a Kubernetes object.",
         Encoding::Unknown => "The API server cannot decode this value:",
     });
-    let unfold = {
-        let folds = folds.setter();
-        Callback::from(move |_: MouseEvent| folds.set(false))
-    };
+    let unfold = callback!([folds = folds.setter()], move |_: MouseEvent| folds.set(false));
     let column = |content: &dyn Fn(&DumpSection) -> Html| -> Html {
         let section = |it: &DumpSection| {
             if it.is_folded {

@@ -2,10 +2,11 @@
 //! unless the user has scrolled back.
 
 use super::RegistryController;
-use crate::browser::language::{current_language, fill, say};
+use crate::browser::language::{current_language, fill_plural, say};
+use crate::widgets::button::{button, plain_button};
 use crate::widgets::extras::render_tools;
 use crate::widgets::size::use_size;
-use draw::plural;
+use crate::widgets::{callback, use_watch};
 use draw::registry::ROOT;
 use draw::registry::causes::WriteGroup;
 use draw::registry::writes::{Writer, is_event, short_request, verb, writer_id, writer_label};
@@ -51,48 +52,38 @@ pub(super) fn WriteLog(props: &Props) -> Html {
     // The newest command, and the list's last known scroll position and content height.
     let last = use_mut_ref(|| (None, (0, 0)));
     let newest = groups.iter().rfind(|it| it.line.is_some() && !it.is_truncated).map(|it| it.id);
-    use_effect_with((Rc::clone(groups), size, follow.clone()), {
-        let list = list.clone();
-        let last = Rc::clone(&last);
-        move |(groups, size, follow)| {
-            let Some(list) = list.cast::<Element>().filter(|_| size.1 > 0) else { return };
-            let is_new = last.borrow().0 != newest && **follow != FollowMode::Nothing;
-            let now = if is_new || groups.is_empty() { FollowMode::Command } else { **follow };
-            match (now, group_top(&list, newest)) {
-                (FollowMode::Command, Some(top)) => list.set_scroll_top(top),
-                (FollowMode::Command | FollowMode::End, _) => {
-                    list.set_scroll_top(list.scroll_height())
-                }
-                _ => {}
-            }
-            last.replace((newest, (list.scroll_top(), list.scroll_height())));
-            follow.set(now);
+    let watched = (Rc::clone(groups), size, follow.clone());
+    let own = (list.clone(), last.clone());
+    use_watch(watched, own, move |(groups, size, follow), (list, last)| {
+        let Some(list) = list.cast::<Element>().filter(|_| size.1 > 0) else { return };
+        let is_new = last.borrow().0 != newest && **follow != FollowMode::Nothing;
+        let now = if is_new || groups.is_empty() { FollowMode::Command } else { **follow };
+        match (now, group_top(&list, newest)) {
+            (FollowMode::Command, Some(top)) => list.set_scroll_top(top),
+            (FollowMode::Command | FollowMode::End, _) => list.set_scroll_top(list.scroll_height()),
+            _ => {}
+        }
+        last.replace((newest, (list.scroll_top(), list.scroll_height())));
+        follow.set(now);
+    });
+    let onscroll = callback!([list, follow = follow.setter()], move |_| {
+        let Some(list) = list.cast::<Element>().filter(|it| it.client_height() > 0) else {
+            return;
+        };
+        let top = list.scroll_top();
+        let height = list.scroll_height();
+        let before = std::mem::replace(&mut last.borrow_mut().1, (top, height));
+        // When rows come and go, it is the browser that moves the list and not the user.
+        if before.0 != top && before.1 == height {
+            follow.set(match group_top(&list, newest) {
+                _ if height - list.client_height() - top < NEAR_PX => FollowMode::End,
+                Some(group) if top + NEAR_PX > group => FollowMode::NextCommand,
+                _ => FollowMode::Nothing,
+            });
         }
     });
-    let onscroll = {
-        let list = list.clone();
-        let follow = follow.setter();
-        Callback::from(move |_| {
-            let Some(list) = list.cast::<Element>().filter(|it| it.client_height() > 0) else {
-                return;
-            };
-            let top = list.scroll_top();
-            let height = list.scroll_height();
-            let before = std::mem::replace(&mut last.borrow_mut().1, (top, height));
-            // When rows come and go, it is the browser that moves the list and not the user.
-            if before.0 != top && before.1 == height {
-                follow.set(match group_top(&list, newest) {
-                    _ if height - list.client_height() - top < NEAR_PX => FollowMode::End,
-                    Some(group) if top + NEAR_PX > group => FollowMode::NextCommand,
-                    _ => FollowMode::Nothing,
-                });
-            }
-        })
-    };
-    let jump = {
-        let follow = follow.setter();
-        Callback::from(move |_: MouseEvent| follow.set(FollowMode::Command))
-    };
+    let jump =
+        callback!([follow = follow.setter()], move |_: MouseEvent| follow.set(FollowMode::Command));
     let group = |group: &Rc<WriteGroup>| {
         let is_own =
             |(revision, _): &(i64, String)| group.writes.iter().any(|it| it.revision == *revision);
@@ -108,17 +99,10 @@ pub(super) fn WriteLog(props: &Props) -> Html {
     };
     html! {
         <div class="write-log">
-            { render_tools(&[], html! {
-                <button
-                    class="write-leases"
-                    title={say("Also show lease renewals, the heartbeats of nodes and control plane components")}
-                    aria-pressed={props.has_leases.to_string()}
-                    data-testid="registry-leases"
-                    onclick={panel.update_callback(|it, _: MouseEvent| it.toggle_leases())}
-                >
-                    { say("Leases") }
-                </button>
-            }) }
+            { render_tools(&[], button("registry-leases", say("Leases")).class("write-leases")
+                .title(say("Also show lease renewals, the heartbeats of nodes and control plane components"))
+                .pressed(props.has_leases)
+                .on_click(panel.update_callback(|it, _: MouseEvent| it.toggle_leases()))) }
             <div
                 ref={list}
                 class={
@@ -140,13 +124,8 @@ pub(super) fn WriteLog(props: &Props) -> Html {
                 </p>
                 <>{ for groups.iter().map(group) }</>
             </div>
-            <button
-                class="primary write-jump"
-                hidden={*follow != FollowMode::Nothing}
-                onclick={jump}
-            >
-                { say("Jump to latest") }
-            </button>
+            { plain_button(say("Jump to latest")).class("primary write-jump")
+                .hidden(*follow != FollowMode::Nothing).on_click(jump) }
         </div>
     }
 }
@@ -198,9 +177,9 @@ fn GroupView(GroupProps { panel, group, selected }: &GroupProps) -> Html {
     }
     let total = group.writes.len() as u64;
     let count = if group.is_truncated {
-        fill(plural(total, "last {0} write", "last {0} writes"), &[&total])
+        fill_plural(total, "last {0} write", "last {0} writes")
     } else {
-        fill(plural(total, "{0} write", "{0} writes"), &[&total])
+        fill_plural(total, "{0} write", "{0} writes")
     };
     let start_us = group
         .writes
@@ -224,10 +203,7 @@ fn GroupView(GroupProps { panel, group, selected }: &GroupProps) -> Html {
             />
         }
     };
-    let toggle = {
-        let shows_events = shows_events.clone();
-        Callback::from(move |_: MouseEvent| shows_events.set(!*shows_events))
-    };
+    let toggle = callback!([shows_events], move |_: MouseEvent| shows_events.set(!*shows_events));
     let event_count = events.len() as u64;
     // The commands that set up a lesson's step are in no terminal.
     let has_client = group.writes.iter().any(|it| it.program == "kubectl");
@@ -264,14 +240,9 @@ fn GroupView(GroupProps { panel, group, selected }: &GroupProps) -> Html {
             <ol>
                 <>{ for others.iter().enumerate().map(|(at, write)| row(write, at == 0, false)) }</>
                 <li hidden={events.is_empty()}>
-                    <button
-                        class="write-events"
-                        aria-expanded={shows_events.to_string()}
-                        data-testid="write-events"
-                        onclick={toggle}
-                    >
-                        { fill(plural(event_count, "{0} event", "{0} events"), &[&event_count]) }
-                    </button>
+                    { button("write-events", fill_plural(event_count, "{0} event", "{0} events"))
+                        .class("write-events").with("aria-expanded", shows_events.to_string())
+                        .on_click(toggle) }
                 </li>
                 <>{ for events.iter().map(|write| row(write, false, !*shows_events)) }</>
             </ol>

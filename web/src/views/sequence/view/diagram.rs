@@ -1,6 +1,7 @@
 //! Renders a sequence diagram in the space that its parent gives it.
 
 use crate::browser::language::{current_language, fill, say};
+use crate::widgets::capture;
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::{format_pixels, pointer_x, use_drawing_size};
 use draw::sequence::{Arrow, View, layout};
@@ -38,11 +39,8 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
     let at = diagram.arrows.iter().position(|arrow| Some(&arrow.id) == selected.as_ref());
     let seek = props.on_seek.clone().unwrap_or_default();
 
-    let onkeydown = {
-        let diagram = Rc::clone(&diagram);
-        let selected = selected.setter();
-        let seek = seek.clone();
-        move |event: KeyboardEvent| {
+    let onkeydown =
+        capture!([diagram, selected = selected.setter(), seek], move |event: KeyboardEvent| {
             let Some(last) = diagram.arrows.len().checked_sub(1) else { return };
             let next = match (event.key().as_str(), at) {
                 ("ArrowLeft", Some(at)) => at.saturating_sub(1),
@@ -58,20 +56,14 @@ pub(crate) fn SequenceView(props: &Props) -> Html {
             event.prevent_default();
             event.stop_propagation();
             selected.set(Some(diagram.arrows[next].id.clone()));
+        });
+    let onclick = capture!([diagram, svg, seek], move |event: MouseEvent| {
+        let Some(svg) = svg.cast::<Element>() else { return };
+        let x = pointer_x(&event, &svg) / diagram.scale;
+        if x >= diagram.axis.x(0) {
+            seek.emit(diagram.axis.time_at(x));
         }
-    };
-    let onclick = {
-        let diagram = Rc::clone(&diagram);
-        let svg = svg.clone();
-        let seek = seek.clone();
-        move |event: MouseEvent| {
-            let Some(svg) = svg.cast::<Element>() else { return };
-            let x = pointer_x(&event, &svg) / diagram.scale;
-            if x >= diagram.axis.x(0) {
-                seek.emit(diagram.axis.time_at(x));
-            }
-        }
-    };
+    });
     let select = |id: Option<String>| {
         let selected = selected.setter();
         move || selected.set(id.clone())

@@ -3,9 +3,11 @@
 use crate::browser::language::{current_language, fill, say};
 use crate::session::handle::SessionHandle;
 use crate::views::sequence::experiment::{Experiment, Phase, RUNS, Runner};
+use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
+use crate::widgets::{callback, capture, use_watch};
 use draw::sequence::elections::{Dot, format_seconds, histogram, percentile};
 use draw::{format_coordinate, texts, wording};
 use frame::{Frame, Role};
@@ -28,29 +30,21 @@ pub(super) fn Elections(props: &Props) -> Html {
     let runner = use_mut_ref(|| None::<Rc<RefCell<Runner>>>);
     let experiment = (*latest).clone().filter(|it| it.session == props.session_number);
     let obstacle = find_obstacle(&session.state().diagram.stable_frame);
-    let start = {
-        let session = session.clone();
-        let runner = runner.clone();
-        let latest = latest.setter();
-        Callback::from(move |()| {
-            let latest = latest.clone();
-            let report = Callback::from(move |it| latest.set(Some(Rc::new(it))));
-            *runner.borrow_mut() = Some(Runner::start(&session, report));
-        })
-    };
+    let start = callback!([session, runner, latest = latest.setter()], move |()| {
+        let latest = latest.clone();
+        let report = Callback::from(move |it| latest.set(Some(Rc::new(it))));
+        *runner.borrow_mut() = Some(Runner::start(&session, report));
+    });
     let stop =
         Callback::from(move |()| runner.borrow().iter().for_each(|it| it.borrow_mut().stop()));
     // Results stay, so that the user can open several runs in turn.
     let has_results = experiment.as_ref().is_some_and(|it| !it.runs.is_empty());
-    use_effect_with((props.open, props.session_number), {
-        let start = start.clone();
-        let stop = stop.clone();
-        move |(open, _)| {
-            if *open && !has_results && obstacle.is_none() {
-                start.emit(());
-            }
-            move || stop.emit(())
+    let watched = (props.open, props.session_number);
+    use_watch(watched, (start.clone(), stop.clone()), move |(open, _), (start, stop)| {
+        if *open && !has_results && obstacle.is_none() {
+            start.emit(());
         }
+        move || stop.emit(())
     });
     let body = match experiment.filter(|_| props.open) {
         Some(experiment) => {
@@ -80,9 +74,7 @@ pub(super) fn Elections(props: &Props) -> Html {
                         >
                             { format_summary(&experiment) }
                         </p>
-                        <button data-testid="elections-run" onclick={action.reform(drop)}>
-                            { text }
-                        </button>
+                        { button("elections-run", text).on_click(action.reform(drop)) }
                     </div>
                     <Plot session={session.clone()} {experiment} on_open={&props.on_close} />
                 </div>
@@ -221,19 +213,15 @@ fn Plot(props: &PlotProps) -> Html {
     );
     let selected = use_state_eq(|| None::<usize>);
     let at = plot.dots.iter().position(|dot| Some(dot.run) == *selected);
-    let open = {
-        let session = props.session.clone();
-        let experiment = Rc::clone(experiment);
-        let on_open = props.on_open.clone();
-        Callback::from(move |run: usize| {
+    let open = callback!(
+        [session = props.session, experiment, on_open = props.on_open],
+        move |run: usize| {
             on_open.emit(());
             experiment.open_run(&session, run);
-        })
-    };
-    let onkeydown = {
-        let dots = plot.dots.clone();
-        let selected = selected.setter();
-        let open = open.clone();
+        }
+    );
+    let onkeydown = capture!(
+        [dots = plot.dots, selected = selected.setter(), open],
         move |event: KeyboardEvent| {
             let next = match (event.key().as_str(), at) {
                 ("Enter" | " ", Some(at)) => {
@@ -252,7 +240,7 @@ fn Plot(props: &PlotProps) -> Html {
             event.stop_propagation();
             next.inspect(|dot| selected.set(Some(dot.run)));
         }
-    };
+    );
     let dot = |dot: &Dot| {
         let run = dot.run;
         let election = experiment.runs[dot.run].as_ref();

@@ -9,6 +9,7 @@ use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, use_report};
 use crate::session::query::Query;
 use crate::views::ViewContext;
+use crate::widgets::button::button;
 use crate::widgets::extras::render_tools;
 use crate::widgets::save_picture::{Format, save_picture};
 pub(crate) use diagram::SequenceView;
@@ -66,15 +67,7 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
     let filter = |text: Html, testid: &'static str, value: bool| {
         let chosen = chosen.setter();
         let onclick = move |_| chosen.set(Some(value));
-        html! {
-            <button
-                aria-pressed={(elections_only == value).to_string()}
-                data-testid={testid}
-                {onclick}
-            >
-                { text }
-            </button>
-        }
+        button(testid, text).pressed(elections_only == value).on_click(onclick)
     };
     let zoom_button = |sign: &'static str, name: AttrValue, testid: &'static str, by: i8| {
         let next = *zoom + by;
@@ -108,19 +101,11 @@ pub(crate) fn SequenceTab(props: &Props) -> Html {
                         { zoom_button("\u{2212}", say("Zoom out"), "sequence-zoom-out", -1) }
                         { zoom_button("+", say("Zoom in"), "sequence-zoom-in", 1) }
                     </div>
-                    <button class="borderless" data-testid="sequence-export" onclick={export}>
-                        { render_label(say("Export SVG"), "SVG".into()) }
-                    </button>
-                    <button
-                        hidden={session.state().params.is_attached}
-                        data-testid="elections-open"
-                        onclick={show_experiment.reform(|_| true)}
-                    >
-                        { render_label(
-                            fill("Run {0} elections", &[&RUNS]).into(),
-                            fill("{0} elections", &[&RUNS]).into(),
-                        ) }
-                    </button>
+                    { button("sequence-export", render_label(say("Export SVG"), "SVG".into()))
+                        .class("borderless").on_click(export) }
+                    { button("elections-open", render_label(
+                        fill("Run {0} elections", &[&RUNS]).into(), fill("{0} elections", &[&RUNS]).into()))
+                        .hidden(session.state().params.is_attached).on_click(show_experiment.reform(|_| true)) }
                 </div>
             }) }
             <SequenceView {sequence} zoom={*zoom} {on_seek} />

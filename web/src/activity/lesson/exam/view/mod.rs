@@ -5,7 +5,7 @@ pub(crate) mod sheet;
 
 use super::update::ExamEvent;
 use super::{TaskRef, unsettled_task};
-use crate::activity::handle::ActivityHandle;
+use crate::activity::handle::{ActivityHandle, use_ticks};
 use crate::activity::learner::exam_store;
 use crate::activity::lesson::Run;
 use crate::activity::lesson::view::prose::render_blocks;
@@ -17,12 +17,11 @@ use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
 use crate::browser::{language, now_ms};
-use crate::widgets::ByIdentity;
+use crate::widgets::button::button;
 use crate::widgets::menu::render_menu;
-use crate::widgets::render_if;
+use crate::widgets::{ByIdentity, render_if};
 use draw::wording::format_minutes;
 use frame::Lesson;
-use gloo::timers::callback::Interval;
 use practice::{Attempt, Exam, TaskAttempt};
 use sheet::ResultSheet;
 use yew::prelude::*;
@@ -49,12 +48,9 @@ pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     let text = exam.text(&language::current_code()).cloned().unwrap_or_default();
     let (phase, content, actions) = match (attempt.started_ms, attempt.ended_ms) {
         (None, _) => {
-            let start = page.render_button(
-                say("Start the exam"),
-                "primary wide",
-                "exam-start",
-                ExamEvent::Start,
-            );
+            let start = button("exam-start", say("Start the exam"))
+                .class("primary wide")
+                .on_click(page.callback(ExamEvent::Start));
             ("ready", render_rules(props, exam, attempt, &text), start)
         }
         _ if *is_grading => {
@@ -64,8 +60,14 @@ pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
         (_, None) => ("running", task(), render_actions(page, exam, attempt, position)),
         _ => {
             let show = PageEvent::Open(Dialog::ExamResult);
-            let label = fill("Result sheet: {0}%", &[&attempt.score()]).into();
-            ("ended", task(), page.render_button(label, "primary wide", "exam-show-result", show))
+            let label = fill("Result sheet: {0}%", &[&attempt.score()]);
+            (
+                "ended",
+                task(),
+                button("exam-show-result", label)
+                    .class("primary wide")
+                    .on_click(page.callback(show)),
+            )
         }
     };
     html! {
@@ -129,13 +131,8 @@ fn render_rules(props: &Props, exam: &Exam, attempt: &Attempt, text: &frame::Car
                 <span>
                     { say("Another attempt at this exam is running. It is kept if you start this one.") }
                 </span>
-                <button
-                    class="link-like"
-                    data-testid="exam-continue-other"
-                    onclick={props.page.callback(resume)}
-                >
-                    { say("Continue that attempt") }
-                </button>
+                { button("exam-continue-other", say("Continue that attempt")).class("link-like")
+                    .on_click(props.page.callback(resume)) }
             </p>
         }
     });
@@ -202,7 +199,8 @@ fn render_task(
             </p>
             <p class="callout" hidden={!can_undo}>
                 <span>{ say("You have reset this task.") }</span>
-                { page.render_button(say("Undo"), "link-like", "exam-undo-reset", ExamEvent::UndoReset) }
+                { button("exam-undo-reset", say("Undo")).class("link-like")
+                    .on_click(page.callback(ExamEvent::UndoReset)) }
             </p>
             <div class="task" data-testid="lesson-text">
                 { for lesson.steps.first().map(|step| render_blocks(page, lang, &step.text)) }
@@ -226,18 +224,12 @@ fn render_task_menu(
         };
         html! {
             <li key={at}>
-                <button
-                    class={classes!(task.session.is_some().then_some("started"))}
-                    aria-current={(at == position).then_some("step")}
-                    aria-label={label.clone()}
-                    title={label}
-                    disabled={is_grading}
-                    data-flagged={task.is_flagged.to_string()}
-                    data-testid={format!("exam-task-{number}")}
-                    onclick={page.callback(ExamEvent::SwitchTask(at))}
-                >
-                    { number }
-                </button>
+                { button(format!("exam-task-{number}"), number)
+                    .class(classes!(task.session.is_some().then_some("started"))).title(label.clone())
+                    .label(label).disabled(is_grading)
+                    .with("aria-current", (at == position).then_some("step"))
+                    .with("data-flagged", task.is_flagged.to_string())
+                    .on_click(page.callback(ExamEvent::SwitchTask(at))) }
             </li>
         }
     };
@@ -254,32 +246,13 @@ fn render_actions(page: &ActivityHandle, exam: &Exam, attempt: &Attempt, positio
     let hand_in = page.callback(ExamEvent::HandIn(unfinished));
     html! {
         <>
-            <button
-                key="flag"
-                aria-pressed={is_flagged.to_string()}
-                data-testid="exam-flag"
-                onclick={page.callback(ExamEvent::Flag)}
-            >
-                { say("Flag for later") }
-            </button>
+            { button("exam-flag", say("Flag for later")).key("flag").pressed(is_flagged)
+                .on_click(page.callback(ExamEvent::Flag)) }
             { render_reset_button(page, say("Reset task")) }
-            <button
-                key="hand-in"
-                class={classes!(is_last.then_some("primary wide"))}
-                data-testid="exam-hand-in"
-                onclick={hand_in}
-            >
-                { say("Hand in") }
-            </button>
-            <button
-                key="next"
-                class="primary wide next-task"
-                hidden={is_last}
-                data-testid="exam-next"
-                onclick={page.callback(ExamEvent::SwitchTask(next))}
-            >
-                { say("Next task") }
-            </button>
+            { button("exam-hand-in", say("Hand in")).key("hand-in")
+                .class(classes!(is_last.then_some("primary wide"))).on_click(hand_in) }
+            { button("exam-next", say("Next task")).key("next").class("primary wide next-task")
+                .hidden(is_last).on_click(page.callback(ExamEvent::SwitchTask(next))) }
         </>
     }
 }
@@ -297,18 +270,8 @@ pub(crate) struct ClockProps {
 /// Shows the remaining time, and hands the exam in when none is left.
 #[component]
 pub(crate) fn Clock(props: &ClockProps) -> Html {
-    let redraw = use_force_update();
     let is_running = props.attempt.is_running();
-    let tick = props.page.callback(crate::activity::learner::LearnerEvent::Tick);
-    use_effect_with(is_running, move |is_running| {
-        let interval = is_running.then(|| {
-            Interval::new(1000, move || {
-                tick.emit(());
-                redraw.force_update();
-            })
-        });
-        move || drop(interval)
-    });
+    use_ticks(&props.page, is_running);
     let remaining_s = props.attempt.remaining_s(now_ms());
     if props.hands_in && props.attempt.is_over(now_ms()) && (is_running || props.is_unsettled) {
         let page = props.page.clone();

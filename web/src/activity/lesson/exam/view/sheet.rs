@@ -2,26 +2,23 @@
 //! and a model solution.
 
 use crate::activity::handle::ActivityHandle;
-use crate::activity::learner::LearnerEvent;
-use crate::activity::learner::exam_store;
+use crate::activity::learner::{LearnerEvent, exam_store};
 use crate::activity::lesson::open::File;
-use crate::activity::link::Link;
-use crate::activity::workbench::library::Library;
-use crate::browser::fetch::fetch_file;
-use crate::browser::storage::Stores;
-use crate::widgets::ByIdentity;
-use practice::Attempt;
-
 use crate::activity::lesson::view::print_page;
 use crate::activity::lesson::view::prose::{render_blocks, render_inlines};
+use crate::activity::link::Link;
+use crate::activity::workbench::library::Library;
 use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::browser::fetch::fetch_file;
 use crate::browser::language::{fill, say};
+use crate::browser::storage::Stores;
 use crate::browser::{language, now_ms};
-use crate::widgets::goals;
+use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
+use crate::widgets::{ByIdentity, goals, use_watch};
 use draw::wording::format_minutes;
 use frame::{GoalView, Lesson};
-use practice::{Task, TaskAttempt};
+use practice::{Attempt, Task, TaskAttempt};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -97,26 +94,19 @@ pub(crate) fn ResultSheet(props: &Props) -> Html {
                 { fill("The score includes {0} points for tasks that an update has removed.", &[&removed_points]) }
             </p>
             <div class="exam-result-actions">
-                <button key="new" class="primary" data-testid="exam-new" onclick={another}>
-                    { say("Repeat with new details") }
-                </button>
+                { button("exam-new", say("Repeat with new details")).key("new").class("primary")
+                    .on_click(another) }
                 {
                     for (!props.is_assigned).then(|| {
-                        page.render_button(
-                            say("Retake the same exam"),
-                            "",
-                            "exam-retake",
-                            LearnerEvent::Retake(exam.id.clone(), attempt.seed),
-                        )
+                        button("exam-retake", say("Retake the same exam"))
+                            .on_click(page.callback(LearnerEvent::Retake(exam.id.clone(), attempt.seed)))
                     })
                 }
                 { for has_clusters.then(|| {
                     let link = Link::exam(exam.id.clone(), attempt.seed);
-                    page.render_button(say("Open your clusters"), "", "exam-review", link)
+                    button("exam-review", say("Open your clusters")).on_click(page.callback(link))
                 }) }
-                <button key="exam-print" data-testid="exam-print" onclick={|_| print_page()}>
-                    { say("Print") }
-                </button>
+                { button("exam-print", say("Print")).key("exam-print").on_click(|_| print_page()) }
             </div>
         </Modal>
     }
@@ -136,15 +126,12 @@ struct TaskProps {
 fn TaskResult(props: &TaskProps) -> Html {
     let TaskProps { at, variant, task, result, .. } = props;
     let lesson = use_state(|| None::<Result<Lesson, String>>);
-    use_effect_with((task.scenario.clone(), *variant, language::current_code()), {
-        let lesson = lesson.setter();
-        move |(scenario, variant, _)| {
-            let file =
-                File::of_variant(String::new(), scenario, *variant, &language::current_code());
-            fetch_file(&file.name.clone(), move |bytes| {
-                lesson.set(Some(file.decode(bytes).map(|it| it.0)))
-            })
-        }
+    let watched = (task.scenario.clone(), *variant, language::current_code());
+    use_watch(watched, lesson.setter(), move |(scenario, variant, _), lesson| {
+        let file = File::of_variant(String::new(), scenario, *variant, &language::current_code());
+        fetch_file(&file.name.clone(), move |bytes| {
+            lesson.set(Some(file.decode(bytes).map(|it| it.0)))
+        })
     });
     let text = task.scenario.text(&language::current_code()).cloned().unwrap_or_default();
     let points = result.points();
@@ -199,7 +186,7 @@ fn render_explanation(props: &TaskProps, lesson: &Lesson) -> Html {
                 </div>
                 { for props.task.drill.iter().filter(|_| !result.is_solved()).map(|id| {
                     let request = LearnerEvent::BeginDrill(id.clone());
-                    page.render_button(say("Practise this"), "", "exam-practise", request)
+                    button("exam-practise", say("Practise this")).on_click(page.callback(request))
                 }) }
             }
         </div>

@@ -1,6 +1,7 @@
 //! Shared helpers of the cross-crate tests in `tests/tests/`.
 
 pub mod browser;
+pub mod course;
 mod driver;
 pub mod incomplete_copy;
 pub mod locator;

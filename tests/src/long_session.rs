@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use crate::browser::LabPage;
 
 /// A kind of session.
+#[derive(Clone, Copy)]
 pub struct Workload {
     pub name: &'static str,
     pub query: &'static str,

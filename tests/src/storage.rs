@@ -53,7 +53,8 @@ impl LabPage {
     /// Leaves the page, and deletes all that it has stored.
     pub fn clear_storage(&self) {
         self.close_page();
-        let clear = "new Promise((done) => (indexedDB.deleteDatabase('etcd-lab-work').onsuccess = () => done(localStorage.clear())))";
+        let clear = "Promise.all(['etcd-lab-work', 'etcd-lab-checkpoints'].map((name) =>
+            new Promise((done) => (indexedDB.deleteDatabase(name).onsuccess = () => done(localStorage.clear())))))";
         let _: Value = self.await_promise(&format!("{clear}.then(() => true)"), vec![]);
     }
 

@@ -4,6 +4,7 @@
 
 mod comparison;
 mod processes;
+mod program;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -51,14 +52,14 @@ const BENCHMARKS: [(&str, &str, MeasureFn); 15] = [
     ("browser", "the built page in headless Chromium", measure_browser),
     (
         "kubernetes",
-        "the scene kubeadm in the page: its start, load, memory and writes",
+        "the scene kubeadm in the page: its load, memory and writes",
         measure_kubernetes,
     ),
     ("first-visit", "the wait for each activity at 10 Mbit/s with gzip", measure_first_visit),
     ("idle", "the CPU use of an untouched page and of a hidden tab", measure_idle),
     ("diagram", "the frame times of the Raft diagram with seven members", measure_diagram),
     ("registry", "the frame times of the squares of /registry", measure_registry),
-    ("seeking", "seeks, checkpoint memory, reloads, links and Reset step", measure_seeking),
+    ("waits", "every wait in the page, and each command of the program", measure_waits),
     (
         "beside-etcd",
         "loads on real etcd, natively and in the browser, in turns",
@@ -199,9 +200,12 @@ fn measure_registry(workspace: &Workspace) -> Result<Vec<Row>> {
     collect_browser_rows(workspace, &build_release_page(workspace)?, &["registry"])
 }
 
-fn measure_seeking(workspace: &Workspace) -> Result<Vec<Row>> {
+fn measure_waits(workspace: &Workspace) -> Result<Vec<Row>> {
     crate::browser::ensure_installed()?;
-    collect_browser_rows(workspace, &build_release_page(workspace)?, &["seeking"])
+    let page = build_release_page(workspace)?;
+    let mut rows = collect_browser_rows(workspace, &page, &["waits"])?;
+    rows.extend(program::measure(workspace, &page)?);
+    Ok(rows)
 }
 
 fn build_release_page(workspace: &Workspace) -> Result<PathBuf> {

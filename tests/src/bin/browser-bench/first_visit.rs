@@ -9,7 +9,7 @@ use etcd_lab_tests::mock_host::MockHost;
 use crate::print_row;
 
 /// The directory of another build, whose visits alternate with this one's.
-const BASELINE_VARIABLE: &str = "ETCD_LAB_BASELINE";
+pub(crate) const BASELINE_VARIABLE: &str = "ETCD_LAB_BASELINE";
 const VISITS: usize = 3;
 
 /// The label, the query, an element to wait for, and a command to run then.

@@ -1,5 +1,4 @@
-//! Benchmarks of the `kubeadm` scene in the page: start-up time from the click, and idle CPU and
-//! memory use.
+//! The CPU, memory and writes of the `kubeadm` scene in the page, at rest.
 
 use std::time::{Duration, Instant};
 
@@ -10,8 +9,7 @@ use crate::usage::Usage;
 use crate::{number_field, print_row};
 
 const MODE: &str = "scene kubeadm";
-/// Number of browsers to start. Each has an empty cache and no compiled code, as on a first visit.
-const BROWSERS: usize = 9;
+
 /// Time for the browser to optimise the hot code before the measurement starts.
 const SETTLE_TIME: Duration = Duration::from_secs(5);
 /// Twice the interval at which nodes renew their leases.
@@ -20,47 +18,13 @@ const MEASURE_TIME: Duration = Duration::from_secs(20);
 const ETCDCTL: &str = "etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt \
                        --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key";
 
-/// Clicks the scene and lists the nodes. The command is queued behind the scene's setup commands.
-const START_SCENE_SCRIPT: &str = "(async () => {
-    const start = performance.now();
-    document.querySelector('[data-testid=scene-kubeadm]').click();
-    const {output} = await etcdlab.exec('kubectl get nodes');
-    return {output, ms: performance.now() - start};
-})()";
-
 pub(crate) fn measure() {
-    let mut times_ms: Vec<f64> =
-        (0..BROWSERS).map(|_| time_scene_start_ms(&LabPage::start_as_visitor())).collect();
-    times_ms.sort_by(f64::total_cmp);
-    for (which, at) in [("least", 0), ("median", BROWSERS / 2), ("most", BROWSERS - 1)] {
-        print_row(
-            &format!("click to ready nodes, {which}"),
-            format!("{:.0} ms", times_ms[at]),
-            MODE,
-        );
-    }
     let lab = LabPage::start_as_visitor();
-    time_scene_start_ms(&lab);
+    lab.open("?scene=kubeadm");
     measure_idle(&lab, "chattering");
     print_row("keys under /registry", read_registry(&lab)["count"].to_string(), MODE);
     run_at_full_speed(&lab, "sh quiet.sh; sleep 60");
     measure_idle(&lab, "quiet");
-}
-
-/// Measures a single start, so that runs of two builds can be interleaved.
-pub(crate) fn measure_start(lab: &LabPage) {
-    print_row("click to ready nodes", format!("{:.0} ms", time_scene_start_ms(lab)), MODE);
-}
-
-/// Returns the milliseconds from the click until `kubectl` reports three ready nodes.
-fn time_scene_start_ms(lab: &LabPage) -> f64 {
-    lab.open("");
-    lab.id("door-button").click();
-    lab.id("scene-kubeadm").wait();
-    let chosen = lab.await_promise(START_SCENE_SCRIPT, vec![]);
-    let nodes = chosen["output"].as_str().unwrap_or_default();
-    assert_eq!(nodes.matches(" Ready ").count(), 3, "{nodes}");
-    number_field(&chosen, "ms")
 }
 
 fn measure_idle(lab: &LabPage, label: &str) {

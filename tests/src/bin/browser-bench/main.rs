@@ -6,15 +6,14 @@ mod first_visit;
 mod frames;
 mod idle;
 mod kubernetes;
-mod seeking;
 mod usage;
+mod waits;
 
 use etcd_lab_tests::browser::LabPage;
 use lab::LoadKind;
 use serde_json::Value;
 
-/// How often the page is opened, and how long a measurement runs.
-const PAGE_LOADS: usize = 7;
+/// How long a measurement runs.
 const MEASURE_MS: u64 = 2000;
 /// Warm-up time before a load is measured, during which the browser optimises the hot code.
 const WARM_MS: u64 = 3000;
@@ -24,10 +23,8 @@ const MODES: [(&str, &str); 2] = [("?seed=1", "3 workers"), ("?seed=1&workers=0"
 
 /// Runs all benchmarks, or the one that the arguments select: `console`, `echo`, `picture`, or a load and
 /// its number of requests in flight (`put 100`). `loads` lists the loads and needs no browser.
-/// `kubernetes` takes all measurements of the `kubeadm` scene, and `kubeadm` times one start of it.
-/// `idle` measures the CPU use of an untouched page, `diagram` and `registry` frame times,
-/// and `seeking` everything
-/// that uses checkpoints.
+/// `kubernetes` measures the `kubeadm` scene at rest, `idle` the CPU use of an untouched page, and
+/// `diagram` and `registry` frame times. `waits` may be followed by parts of the waits' names.
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     if arguments == ["loads"] {
@@ -39,8 +36,8 @@ fn main() {
     if arguments == ["kubernetes"] {
         return kubernetes::measure();
     }
-    if arguments == ["seeking"] {
-        return seeking::measure();
+    if let Some((_, filters)) = arguments.split_first().filter(|it| it.0 == "waits") {
+        return waits::measure(filters);
     }
     if arguments == ["registry"] {
         return frames::measure_registry();
@@ -60,7 +57,7 @@ fn main() {
             measure_console(&lab);
             echo::measure(&lab);
             measure_diagram(&lab);
-            measure_page_loads(&lab);
+
             measure_barrier(&lab);
             measure_free_running(&lab);
             measure_loads(&lab, &LoadKind::table());
@@ -69,7 +66,7 @@ fn main() {
         [only] if only == "console" => measure_console(&lab),
         [only] if only == "echo" => echo::measure(&lab),
         [only] if only == "picture" => measure_diagram(&lab),
-        [only] if only == "kubeadm" => kubernetes::measure_start(&lab),
+
         _ => match LoadKind::chosen(&arguments) {
             Ok(chosen) => measure_loads(&lab, &chosen),
             Err(why) => fail(&why),
@@ -84,29 +81,6 @@ fn fail(text: &str) -> ! {
 
 fn print_row(label: &str, value: String, mode: &str) {
     println!("row\t{label}\t{value}\t{mode}");
-}
-
-/// Time from navigation to the first frame with a leader, by the page's own clock.
-fn measure_page_loads(lab: &LabPage) {
-    let script = "new Promise(done => {
-        const look = () => {
-            const state = window.etcdlab && etcdlab.state();
-            if (state && state.members.some(m => m.role === 'leader')) done(performance.now());
-            else requestAnimationFrame(look);
-        };
-        look();
-    })";
-    let mut times: Vec<u64> = (0..PAGE_LOADS)
-        .map(|_| {
-            lab.goto("?seed=1");
-            lab.await_promise(script, vec![]).as_f64().unwrap_or(0.0) as u64
-        })
-        .collect();
-    print_row("navigation to leader, first (cold)", format!("{} ms", times[0]), "3 workers");
-    times.remove(0);
-    times.sort_unstable();
-    let median = times[times.len() / 2];
-    print_row("navigation to leader, median after", format!("{median} ms"), "3 workers");
 }
 
 fn number_field(value: &Value, name: &str) -> f64 {

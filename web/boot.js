@@ -120,18 +120,34 @@ function showPlainly(text) {
   if (reason) reason.textContent = text;
 }
 
-// The modules that the URL's activity needs, in the order in which it needs them. A module that is
-// not foreseen here is downloaded when it is asked for.
-function neededModules() {
+// The modules without which the URL's activity cannot run a command, in the order in which it needs them,
+// and those that follow. A module that is not foreseen here is downloaded when it is asked for.
+function foreseeModules() {
   const query = new URLSearchParams(location.search);
   const has = (...names) => names.some((name) => query.has(name));
   const hasKubernetes = query.get('story')?.startsWith('registry') || [...query].some((pair) => BUILD.kubernetes.includes(pair.join('=')));
-  const machines = hasKubernetes ? ['kube'] : ['console', 'tools'];
-  if (boot.attached) return ['ui'];
-  if (location.hash.startsWith('#s=') || has('course', 'drill', 'incident', 'exam', 'assignment')) return ['ui', 'shared', 'later', 'lab'];
-  if (has('story', 'lesson', 'puzzle', 'logs', 'practice')) return ['ui', 'shared', 'later', 'lab', ...machines];
-  return ['ui', 'lab', ...machines, 'shared', 'later'];
+  const [machines, tools] = hasKubernetes ? ['kube', []] : ['console', ['tools']];
+  const activity = ['ui', 'shared', 'later', 'lab'];
+  if (boot.attached) return [['ui'], []];
+  if (has('course', 'exam', 'assignment') || (location.hash.startsWith('#s=') && !hasKubernetes)) return [activity, []];
+  if (has('story', 'lesson', 'puzzle', 'logs', 'practice', 'drill', 'incident') || location.hash) return [[...activity, machines], tools];
+  return [['ui', 'lab', machines], [...tools, 'shared', 'later']];
 }
+
+// On a first visit each module gets the whole connection in turn. From the cache, the needed ones are read
+// and compiled side by side, and the others would only delay them.
+function loadForeseenModules() {
+  const isCached = performance.getEntriesByName(import.meta.url)[0]?.transferSize === 0;
+  const [needed, following] = foreseeModules();
+  for (const name of [...needed, ...(isCached ? [] : following)].filter((name) => name in BUILD.modules)) {
+    // Kubernetes takes longest, so it never waits for its turn.
+    loadModule(...BUILD.modules[name], isCached || name === 'kube' ? 'early' : 'queued');
+    if (isCached && (name === 'kube' || name === 'console')) fetchGlue(name);
+  }
+}
+
+const glues = {};
+const fetchGlue = (name) => (glues[name] ??= prefetch(name === 'kube' ? './kube.js' : './console.js'));
 
 // Downloads and compiles the modules of an activity that is likely to follow, such as `lesson=k1`.
 /** @type {(link: string) => Promise<void>} */
@@ -144,9 +160,9 @@ async function fetchAhead(link) {
 // is likely to get far without the tools.
 /** @type {(worker: Worker, name: string, count: number) => Promise<void>} */
 async function sendMachines(worker, name, count) {
-  const loading = Promise.all([boot.loadModule(name), prefetch(name === 'kube' ? './kube.js' : './console.js')]);
+  const loading = Promise.all([boot.loadModule(name), fetchGlue(name)]);
   const tools = name === 'console' && BUILD.modules.tools && sendModule(worker, 'tools');
-  if (count > 1 || !neededModules().includes('tools')) {
+  if (count > 1 || !foreseeModules().flat().includes('tools') || /\b(drill|incident)=/.test(location.search)) {
     awaitedModules.add('tools');
     await tools;
   }
@@ -384,9 +400,7 @@ function start() {
   // The browser has tried to load the first style sheet by now.
   const isStyled = getComputedStyle(document.documentElement).getPropertyValue('--accent');
   if (!isStyled) loadStyle('./style.css', document.querySelector('link[rel=stylesheet]'));
-  // Kubernetes takes longest, so it does not wait for its turn.
-  const needed = neededModules().filter((name) => name in BUILD.modules);
-  needed.forEach((name) => loadModule(...BUILD.modules[name], name === 'kube' ? 'early' : 'queued'));
+  loadForeseenModules();
   try {
     boot.conductor = boot.attached ? attach() : spawnConductor('conductor');
     boot.conductor.addEventListener('error', (event) => {

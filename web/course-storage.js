@@ -25,7 +25,7 @@ const SHARED_KEY = 'etcd-lab.language';
  */
 export function saveCopy(course, files) {
   return transact('courses', 'readwrite', async (/** @type {IDBObjectStore} */ copies) => {
-    await result(files ? copies.put({ files, saved: Date.now() }, course) : copies.delete(course));
+    await (files ? result(copies.put({ files, saved: Date.now() }, course)) : result(copies.delete(course)));
     for (const key of (await result(copies.index('saved').getAllKeys())).slice(0, -COPIES_MAX)) copies.delete(key);
   });
 }

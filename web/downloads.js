@@ -2,8 +2,8 @@
 // Downloads the page's wasm modules, scripts and styles. If a download fails, its callers keep
 // waiting, while the bar in index.html gives the reason and offers to try again.
 //
-// Each module is downloaded once, and one after the other, so that the module that is needed first has
-// the whole connection.
+// Each module is downloaded once. Queued ones follow each other, so that the module that is needed first
+// has the whole connection.
 import { fetchFile, importFile } from './files.js';
 
 // The next download begins this close to the end of the last, which hides a round trip.

@@ -10,7 +10,9 @@ import { ImageStore, Instance } from './images.js';
 import { create } from './lab.js';
 import { Machines } from './machines.js';
 import { Members, memberWorker, trapText } from './members.js';
-import * as stored from './stored.js';
+
+// A new session needs no stored checkpoint, and any session can do without.
+const importStored = () => import('./stored.js').catch(() => null);
 
 const waiting = [];
 let handle = null;
@@ -91,7 +93,7 @@ function conductorWorker({ module, address }) {
   async function loadStoredCheckpoint() {
     const loading = machines.load().then(wake);
     const rank = (position) => conductor.exports.conductor_rank_stored(position);
-    const found = await stored.load(store, address, () => loading.then(build), rank);
+    const found = await (await importStored())?.load(store, address, () => loading.then(build), rank);
     call((lab) => {
       const id = lab.conductor_stored_loaded(found?.position);
       if (id !== undefined) checkpoints.set(id, found.checkpoint);
@@ -139,7 +141,7 @@ function conductorWorker({ module, address }) {
     take_checkpoint: (id) => call(() => takeCheckpoint(id)),
     restore_checkpoint: (id, control) => call(() => restoreCheckpoint(id, control)),
     drop_checkpoint: dropCheckpoint,
-    store_checkpoint: (id, position) => void stored.save(store, build(), position, checkpoints.get(id)),
+    store_checkpoint: (id, position) => void importStored().then((it) => checkpoints.has(id) && it?.save(store, build(), position, checkpoints.get(id))),
     load_stored_checkpoint: () => void loadStoredCheckpoint(),
     checkpoint_bytes: () => store.bytes,
   };

@@ -1,7 +1,7 @@
 //! A long session with commands and faults, and its trace hash at random moments, for the tests and
 //! benchmarks of seeking.
 
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::browser::LabPage;
 
@@ -96,22 +96,11 @@ impl Workload {
 }
 
 impl Sample {
-    /// Seeks to the sample and returns the wall time that this took, in milliseconds.
-    ///
     /// # Panics
-    /// If the hash there is not the straight run's.
-    pub fn seek(&self, lab: &LabPage) -> f64 {
-        let script = format!(
-            "(async () => {{
-                const start = performance.now();
-                await etcdlab.act({{kind: 'seek', time_ms: {}}});
-                const ms = performance.now() - start;
-                return [etcdlab.state().time_ms, await etcdlab.traceHash(), ms];
-            }})()",
-            self.time_ms
-        );
-        let found: Value = lab.await_promise(&script, vec![]);
-        assert_eq!((&found[0], &found[1]), (&json!(self.time_ms), &json!(self.hash)));
-        found[2].as_f64().expect("a duration")
+    /// If the time or the hash after the seek is not the straight run's.
+    pub fn seek(&self, lab: &LabPage) {
+        lab.act(json!({"kind": "seek", "time_ms": self.time_ms}));
+        assert_eq!(lab.state()["time_ms"], self.time_ms);
+        assert_eq!(lab.trace_hash(), self.hash);
     }
 }

@@ -119,7 +119,12 @@ impl Tab {
     /// Opens another window with the same storage, and makes it the current one.
     pub(crate) fn open_window(&self) {
         let web = &self.browser.webdriver;
-        let context_id = self.context_id().expect("a browser context");
+        let Some(context_id) = self.context_id() else {
+            let opened = web.post("/window/new", json!({"type": "window"})).expect("a window");
+            return drop(
+                web.post("/window", json!({"handle": opened["handle"]})).expect("it is open"),
+            );
+        };
         DevTools::connect(web)
             .and_then(|mut it| it.open_window(context_id, web))
             .expect("a window");

@@ -116,6 +116,8 @@ fn open_paused(lab: &LabPage, query: &str) {
         while (!window.etcdlab) await new Promise((done) => setTimeout(done, 5));
         await etcdlab.ready;
         await etcdlab.act({kind: 'hold'});
+        // It moves the members to their workers at once.
+        await etcdlab.workers();
     })()";
     lab.await_promise(script, vec![]);
 }

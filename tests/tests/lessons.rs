@@ -1,7 +1,6 @@
 //! Browser tests of lessons. The gallery solves them by typing, and `crates/native/cli/tests/lessons.rs`
 //! checks natively that steps cannot be passed by accident or with a wrong solution.
 
-use std::path::Path;
 use std::time::Duration;
 
 use etcd_lab_tests::browser::{Key, LabPage, TypingData};

@@ -97,8 +97,8 @@ fn trap_and_restart(lab: &LabPage) -> [BTreeMap<String, Instance>; 3] {
 fn a_trap_kills_only_its_worker_and_a_restart_creates_a_new_one() {
     let lab = LabPage::start_in_own_context();
     lab.open("?seed=1");
+    lab.wait_until("a conductor and three members", || browser_workers(&lab).len() == 4);
     let workers_before = browser_workers(&lab);
-    assert_eq!(workers_before.len(), 4, "a conductor and three members");
     let [before, without, after] = trap_and_restart(&lab);
     for (name, instance) in &before {
         assert_eq!(instance.worker, *name, "a worker is named after its member");
@@ -144,8 +144,8 @@ fn in_a_single_worker_a_trap_kills_only_its_instance() {
 fn five_members_are_five_workers_and_a_killed_one_is_gone() {
     let lab = LabPage::start_in_own_context();
     lab.open("?seed=2&members=5");
+    lab.wait_until("a conductor and five members", || browser_workers(&lab).len() == 6);
     let workers_before = browser_workers(&lab);
-    assert_eq!(workers_before.len(), 6, "a conductor and five members");
     let before = instances(&lab);
     assert_eq!(before.len(), 5);
     lab.act(json!({"kind": "kill", "member": "m4"}));

@@ -29,8 +29,11 @@ const isShown = (element) =>
   element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) &&
   withAncestors(element).every((it) => it.localName === 'html' || styleOf(it).clipPath === 'none');
 
+// A modal dialog is meant to cover the page.
+const findModal = () => document.querySelector('dialog:modal');
+
 /** @type {(selector: string) => Element[]} */
-const findShown = (selector) => [...document.querySelectorAll(selector)].filter(isShown);
+const findShown = (selector) => [...(findModal() ?? document).querySelectorAll(selector)].filter(isShown);
 
 /** @type {(element: Element) => string} */
 const nameOf = (element) =>
@@ -46,7 +49,7 @@ const intersect = (one, other) => ({
 
 /** @type {() => ShownText[]} */
 function findTexts() {
-  const walker = document.createTreeWalker(findShown('.page')[0], NodeFilter.SHOW_TEXT);
+  const walker = document.createTreeWalker(findModal() ?? findShown('.page')[0], NodeFilter.SHOW_TEXT);
   const range = new Range();
   const texts = [];
   for (let node; (node = walker.nextNode()); ) {

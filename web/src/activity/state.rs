@@ -184,6 +184,15 @@ impl State {
         }
     }
 
+    /// Whether the activity plays lines at full speed, and reacts to each frame.
+    pub(crate) fn wants_lock_step(&self) -> bool {
+        match &self.activity {
+            Activity::Lesson(lesson) => lesson.active_run().is_fast,
+            Activity::Drill(drill) => drill.setup_call.is_some(),
+            _ => false,
+        }
+    }
+
     /// Whether the activity is entering commands. Besides a set-up, that covers the short start of
     /// each step and the solution that "Show me" plays.
     pub(crate) fn is_scripted(&self) -> bool {

@@ -21,6 +21,14 @@ pub(crate) struct Session {
     pub(crate) conductor: Option<Conductor>,
     /// A frame request is pending.
     pub(crate) is_frame_pending: bool,
+    /// What the conductor was last told.
+    pub(crate) is_in_lock_step: bool,
+}
+
+impl Session {
+    pub(crate) fn new(number: u64, conductor: Option<Conductor>) -> Session {
+        Session { number, conductor, is_frame_pending: false, is_in_lock_step: false }
+    }
 }
 
 impl Connection {

@@ -81,6 +81,7 @@ pub(crate) fn poll(
     let mut tick = move || {
         let is_awaiting_reply = call.is_some_and(|call| session.connection().queries.is_open(call));
         if !document().hidden()
+            && !session.state().is_setting_up
             && poller.tick(&schedule, &session.state(), session.is_idle(), is_awaiting_reply)
         {
             ask(&session);

@@ -33,6 +33,8 @@ pub(crate) struct SessionState {
     pub(crate) is_waiting: bool,
     /// That cluster is going to be a recorded one.
     pub(crate) is_opening: bool,
+    /// Its activity plays hidden lines, whose frames no view follows.
+    pub(crate) is_setting_up: bool,
     /// The number of seeks that have arrived. Anything derived from earlier frames is then stale.
     pub(crate) seek_count: u32,
     pub(crate) diagram: DiagramState,
@@ -115,6 +117,7 @@ impl SessionState {
             visits_left: 0,
             is_waiting: false,
             is_opening: false,
+            is_setting_up: false,
             seek_count: 0,
             board: BoardState::default(),
             reports: Reports::default(),

@@ -11,7 +11,7 @@ pub mod text;
 mod wire;
 
 pub use fnv::{FNV1A_32_BASIS, extend_fnv1a_32, fnv1a_32, fnv1a_64};
-pub use order::{collect_ordered, sort_by};
+pub use order::{collect_ordered, sort, sort_by};
 pub use sentence::{Sentence, fill, plural, texts};
 pub use splitmix::SplitMix64;
 pub use wire::{decode, encode, encode_into};

@@ -5,6 +5,11 @@
 
 use std::cmp::Ordering;
 
+/// Sorts like [`slice::sort`].
+pub fn sort<T: Ord>(items: &mut [T]) {
+    sort_by(items, T::cmp);
+}
+
 /// Sorts like [`slice::sort_by`], and is stable too.
 pub fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
     let mut sources =

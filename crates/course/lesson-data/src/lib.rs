@@ -149,6 +149,8 @@ pub const CTRL_C: &str = "^C";
 pub const CTRL_D: &str = "^D";
 /// Virtual time between the previous line and such a key press.
 pub const CONTROL_KEY_DELAY_US: Micros = 1_000_000;
+/// Virtual time for background programs to run after the last line.
+pub const LINGER_US: Micros = 100_000;
 
 /// A piece of text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -45,7 +45,7 @@ impl Bootstrap<'_> {
         let mut urls: Vec<&String> =
             self.initial_cluster.iter().flat_map(|peer| &peer.peer_urls).collect();
         let count = urls.len();
-        urls.sort();
+        primitives::sort(&mut urls);
         urls.dedup();
         if urls.len() == count {
             return Ok(());
@@ -56,8 +56,8 @@ impl Bootstrap<'_> {
     fn verify_urls(&self, initial: &[String]) -> Result<(), String> {
         let mut initial = initial.to_vec();
         let mut advertised = self.advertised.to_vec();
-        initial.sort();
-        advertised.sort();
+        primitives::sort(&mut initial);
+        primitives::sort(&mut advertised);
         let named = |urls: Vec<&String>| {
             let urls: Vec<String> =
                 urls.into_iter().map(|url| format!("{}={url}", self.name)).collect();
@@ -94,7 +94,7 @@ impl Bootstrap<'_> {
             .iter()
             .flat_map(|peer| peer.peer_urls.iter().map(|url| format!("{}={url}", peer.name)))
             .collect();
-        pairs.sort();
+        primitives::sort(&mut pairs);
         pairs.join(",")
     }
 }

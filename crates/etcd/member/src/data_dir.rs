@@ -79,7 +79,7 @@ impl<'a> DataDir<'a> {
                 Some(Segment { seq, index, file })
             })
             .collect();
-        segments.sort_by_key(|it| it.seq);
+        primitives::sort_by(&mut segments, |one, other| one.seq.cmp(&other.seq));
         DataDir { files, segments }
     }
 
@@ -102,7 +102,7 @@ impl<'a> DataDir<'a> {
                 Some((wal::parse_snap_file_name(name)?, file.path.as_str()))
             })
             .collect();
-        found.sort();
+        primitives::sort(&mut found);
         found.into_iter().map(|(_, path)| path).collect()
     }
 

@@ -6,7 +6,7 @@ use sha1::{Digest, Sha1};
 /// member added at run time, the Unix time in decimal seconds.
 pub fn member_id(peer_urls: &[String], token: &str, unix_s: Option<u64>) -> u64 {
     let mut urls: Vec<&str> = peer_urls.iter().map(String::as_str).collect();
-    urls.sort();
+    primitives::sort(&mut urls);
     let mut sha = Sha1::new();
     for url in urls {
         sha.update(url.as_bytes());

@@ -26,7 +26,7 @@ impl InitialCluster {
                 ..MemberInfo::default()
             })
             .collect();
-        members.sort_by_key(|it| it.id);
+        primitives::sort_by(&mut members, |one, other| one.id.cmp(&other.id));
         let own_id = members.iter().find(|member| member.name == config.name);
         let own_id = own_id.ok_or_else(|| unknown_name_error(&config.name))?.id;
         let ids: Vec<u64> = members.iter().map(|member| member.id).collect();

@@ -14,7 +14,7 @@ pub type Names = BTreeMap<String, String>;
 pub fn peer_urls(config: &MemberConfig) -> Vec<String> {
     let others = config.initial_cluster.iter().filter(|peer| peer.name != config.name);
     let mut urls: Vec<String> = others.flat_map(|peer| peer.peer_urls.clone()).collect();
-    urls.sort();
+    primitives::sort(&mut urls);
     urls
 }
 
@@ -48,7 +48,7 @@ pub fn validate(
              from the given {urls}"
         ));
     };
-    members.sort_by_key(|it| it.id);
+    primitives::sort_by(&mut members, |one, other| one.id.cmp(&other.id));
     let id = validate_cluster_and_assign_id(config, names, &members).map_err(|why| {
         let existing = format_cluster(config.profile, cluster_id, &members);
         format!("error validating peerURLs {existing}: {why}")
@@ -110,13 +110,13 @@ fn validate_cluster_and_assign_id(
     if existing.len() != local.len() {
         return Err("member count is unequal".into());
     }
-    local.sort();
+    primitives::sort(&mut local);
     let mut id = None;
     if config.profile == Profile::V3_3 {
         // 3.3 compares both lists sorted by URL.
         let mut existing: Vec<&MemberInfo> = existing.iter().collect();
-        existing.sort_by(|one, other| one.peer_urls.cmp(&other.peer_urls));
-        local.sort_by(|one, other| one.2.cmp(other.2));
+        primitives::sort_by(&mut existing, |one, other| one.peer_urls.cmp(&other.peer_urls));
+        primitives::sort_by(&mut local, |one, other| one.2.cmp(other.2));
         for (member, (_, name, urls)) in existing.into_iter().zip(local) {
             url_mismatch(config.profile, names, &member.peer_urls, urls).map_or(Ok(()), |why| {
                 Err(format!("unmatched member while checking PeerURLs ({why})"))
@@ -167,7 +167,7 @@ fn url_mismatch(profile: Profile, names: &Names, a: &[String], b: &[String]) -> 
     let sorted = |urls: &[String]| {
         let mut urls: Vec<(String, String)> =
             urls.iter().map(|url| (resolve(url), url.clone())).collect();
-        urls.sort();
+        primitives::sort(&mut urls);
         urls
     };
     let a = sorted(a);

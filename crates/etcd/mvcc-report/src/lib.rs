@@ -80,7 +80,9 @@ impl Report {
         if other.cluster_id == self.cluster_id {
             self.watcher_count += other.watcher_count;
             self.watchers.extend(other.watchers);
-            self.watchers.sort_by(|a, b| (&a.key, &a.member).cmp(&(&b.key, &b.member)));
+            primitives::sort_by(&mut self.watchers, |a, b| {
+                (&a.key, &a.member).cmp(&(&b.key, &b.member))
+            });
         }
     }
 }

@@ -6,6 +6,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::der::{self, InvalidDer, Reader};
 use crate::digest::{Digest, SignatureAlgorithm};
+use crate::memo::Memo;
 use crate::rsa::{RsaPrivateKey, RsaPublicKey};
 use crate::{Error, pem};
 
@@ -13,6 +14,16 @@ const EC_PUBLIC_KEY: &[u8] = &[0x2a, 0x86, 0x48, 0xce, 0x3d, 2, 1];
 const PRIME256V1: &[u8] = &[0x2a, 0x86, 0x48, 0xce, 0x3d, 3, 1, 7];
 const RSA_ENCRYPTION: &[u8] = &[0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 1, 1, 1];
 const OTHER: &str = "keys of this kind";
+
+/// By public key, digest and signature.
+static IS_VALID: Memo<bool> = Memo::new();
+/// By scalar.
+static SIGNING_KEYS: Memo<Option<SigningKey>> = Memo::new();
+
+/// Derives the public key too.
+fn signing_key(scalar: &[u8]) -> Option<SigningKey> {
+    SIGNING_KEYS.get_or_compute(&[scalar], || SigningKey::from_slice(scalar).ok())
+}
 
 /// A certificate's key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -107,11 +118,16 @@ impl PublicKey {
                 if is_own { Ok(()) } else { Err(Error::BadRsaSignature) }
             }
             PublicKey::P256(point) if !algorithm.is_rsa => {
-                let key = VerifyingKey::from_sec1_bytes(point).map_err(|_| Error::BadSignature)?;
-                let signature =
-                    read_signature(signature).map_err(|InvalidDer| Error::BadSignature)?;
                 let digest = algorithm.digest.compute(message);
-                key.verify_prehash(&digest, &signature).map_err(|_| Error::BadSignature)
+                let is_valid = IS_VALID.get_or_compute(&[point, &digest, signature], || {
+                    let parsed = VerifyingKey::from_sec1_bytes(point)
+                        .ok()
+                        .zip(read_signature(signature).ok());
+                    parsed.is_some_and(|(key, signature)| {
+                        key.verify_prehash(&digest, &signature).is_ok()
+                    })
+                });
+                if is_valid { Ok(()) } else { Err(Error::BadSignature) }
             }
             PublicKey::Other { .. } => Err(Error::Unsupported("signatures by other keys")),
             key => Err(Error::AlgorithmMismatch(
@@ -150,9 +166,9 @@ impl PrivateKey {
         let mut scalar = Sha256::digest(seed);
         loop {
             // Only about one hash in 2^32 is not a valid scalar.
-            match SigningKey::from_slice(&scalar) {
-                Ok(key) => return PrivateKey(Secret::P256(key)),
-                Err(_) => scalar = Sha256::digest(scalar),
+            match signing_key(&scalar) {
+                Some(key) => return PrivateKey(Secret::P256(key)),
+                None => scalar = Sha256::digest(scalar),
             }
         }
     }
@@ -196,11 +212,18 @@ impl PrivateKey {
             Secret::P256(key) => key,
             Secret::Rsa(key) => return key.sign(digest, message),
         };
-        let signature: Signature = key
-            .sign_prehash(&digest.compute(message))
-            .expect("a digest of 32 bytes and more can always be signed");
+        let digest = digest.compute(message);
+        let signature: Signature =
+            key.sign_prehash(&digest).expect("a digest of 32 bytes and more can always be signed");
         let (r, s) = signature.split_bytes();
-        der::write_constructed(der::SEQUENCE, &[der::write_unsigned(&r), der::write_unsigned(&s)])
+        let signature = der::write_constructed(
+            der::SEQUENCE,
+            &[der::write_unsigned(&r), der::write_unsigned(&s)],
+        );
+
+        let point = key.verifying_key().to_sec1_point(false);
+        IS_VALID.get_or_compute(&[point.as_bytes(), &digest, &signature], || true);
+        signature
     }
 
     /// `EC PRIVATE KEY` or `RSA PRIVATE KEY`, as Go and older tools write them.
@@ -290,7 +313,7 @@ fn parse_sec1(bytes: &[u8]) -> Result<PrivateKey, InvalidDer> {
     {
         return Err(InvalidDer);
     }
-    SigningKey::from_slice(scalar).map(|key| PrivateKey(Secret::P256(key))).map_err(|_| InvalidDer)
+    signing_key(scalar).map(|key| PrivateKey(Secret::P256(key))).ok_or(InvalidDer)
 }
 
 fn read_signature(bytes: &[u8]) -> Result<Signature, InvalidDer> {
@@ -317,6 +340,10 @@ mod tests {
         let signature = key.sign(Digest::Sha256, b"message");
         assert_eq!(signature, PrivateKey::from_seed(b"a").sign(Digest::Sha256, b"message"));
         assert_eq!(key.public_key().verify_sha256(b"message", &signature), Ok(()));
+        // The memo has answered that, so the curve is asked too.
+        let Secret::P256(own) = &key.0 else { unreachable!() };
+        let read = read_signature(&signature).unwrap();
+        assert!(own.verifying_key().verify_prehash(&Sha256::digest(b"message"), &read).is_ok());
         let wrong = Err(Error::BadSignature);
         assert_eq!(key.public_key().verify_sha256(b"massage", &signature), wrong);
         let other = PrivateKey::from_seed(b"b").public_key();

@@ -28,6 +28,7 @@ mod issue;
 pub mod jwt;
 mod key;
 mod key_pair;
+mod memo;
 pub mod name;
 mod name_constraints;
 pub mod native;

@@ -164,6 +164,11 @@ pub enum ToLab {
     StopAt {
         time_us: Option<crate::Micros>,
     },
+    /// While it is on, time runs at full speed, but only from a request for a frame until a line has
+    /// ended or a second has passed. It has no answer.
+    LockStep {
+        is_on: bool,
+    },
 }
 
 /// A script with which a session begins, and the call under which its output comes.

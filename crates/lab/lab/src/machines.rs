@@ -24,7 +24,7 @@ fn etc_files(own: &MachineOptions, all: &[MachineOptions]) -> BTreeMap<String, B
     let line = |machine: &MachineOptions| format!("{}\t{}\n", machine.address, machine.name);
     let hosts = format!("127.0.0.1\tlocalhost\n\n{}", all.iter().map(line).collect::<String>());
     let files = [("/etc/hosts", hosts), ("/etc/hostname", format!("{}\n", own.name))];
-    files.into_iter().map(|(path, text)| (path.to_string(), text.into())).collect()
+    frame::collect_ordered(files.into_iter().map(|(path, text)| (path.to_string(), text.into())))
 }
 
 /// Puts the session's machines into the world.

@@ -103,6 +103,12 @@ impl Pace {
         Some(self.stop.map_or(target, |stop| target.min(stop.max(now))))
     }
 
+    /// Like [`Pace::target`] at full speed, whatever the chosen one is.
+    pub fn target_at_max_speed(&self, now: Micros) -> Option<Micros> {
+        let mut fastest = Pace { speed: Speed::Max, ..self.clone() };
+        fastest.target(now, 0, false)
+    }
+
     fn paced_target(&mut self, now: Micros, wall_us: u64, flies: bool) -> Option<Micros> {
         if self.held {
             return None;

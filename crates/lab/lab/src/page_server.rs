@@ -30,6 +30,7 @@ pub trait PageServer {
     fn on_time_action(&mut self, call: u64, action: &Action);
     /// A server that runs in real time plays no lessons.
     fn on_stop_at(&mut self, _time_us: Option<crate::Micros>) {}
+    fn on_lock_step(&mut self, _is_on: bool) {}
     fn on_complete(&mut self, call: u64, host: String, line: String, cursor: u32);
     fn on_key_query(&mut self, call: u64, query: &KeyQuery);
     fn on_history_query(&mut self, call: u64, query: &history::Query);
@@ -53,6 +54,7 @@ pub trait PageServer {
             ToLab::WantFrame { at_rest } => self.on_want_frame(at_rest),
             ToLab::Input { call, input } => _ = self.handle_input(call, input),
             ToLab::StopAt { time_us } => self.on_stop_at(time_us),
+            ToLab::LockStep { is_on } => self.on_lock_step(is_on),
             ToLab::Act { call, action } => self.handle_action(call, &action),
             ToLab::Exec { call, host, line } => {
                 _ = self.handle_input(call, SessionInput::Exec { host, line })

@@ -4,15 +4,13 @@
 //! `lab hold`, `lab run` and `lab step` pause time as they do in the page. There the user resumes
 //! before typing, whereas here the next line resumes.
 
-use frame::{Action, CONTROL_KEY_DELAY_US, CTRL_C, CTRL_D, StepTarget};
+use frame::{Action, CONTROL_KEY_DELAY_US, CTRL_C, CTRL_D, LINGER_US, StepTarget};
 
 use crate::stepping::{self, STEP_US_MAX};
 use crate::{InProcess, LabEvent, Micros};
 
 /// Timeout for one line, in virtual time.
 const LINE_US_MAX: Micros = 300_000_000;
-/// Time for background programs to run after the last line.
-const LINGER_US: Micros = 100_000;
 
 /// Receives the new events while a line runs, and `None` after each line.
 type Observer<'o> = dyn FnMut(&mut InProcess, Option<&[LabEvent]>) -> Result<(), String> + 'o;

@@ -49,11 +49,16 @@ pub(crate) fn describe_build(
             "index": index, "catalogue": catalogue
         })
     }));
-    let scenes = course.index.scenes.iter().map(|it| ("scene", &it.name, &it.options));
+    let scenes = course.index.scenes.iter().map(|it| ("scene", &*it.name, &it.options));
     let lessons = course.lessons.iter().filter_map(|it| it.lessons.first());
-    let all = scenes.chain(lessons.map(|it| ("lesson", &it.id, &it.options)));
+    let incidents = course.scenarios.iter().filter_map(|it| {
+        let lesson = it.variants.first()?.lessons.first()?;
+        Some(("incident", it.dir.strip_prefix("incidents/")?, &lesson.options))
+    });
+    let all = scenes.chain(lessons.map(|it| ("lesson", &*it.id, &it.options))).chain(incidents);
     let kubernetes = all.filter(|it| it.2.kubernetes).map(|(kind, id, _)| format!("{kind}={id}"));
-    let kubernetes = Vec::from_iter(kubernetes);
+    let drills = course.drills.iter().filter(|it| it.has_kubernetes());
+    let kubernetes = Vec::from_iter(kubernetes.chain(drills.map(|it| format!("drill={}", it.id))));
     let index_hash = short_hash(files.get(lesson::INDEX_FILE).context("no index of lessons")?);
     let build = json!({
         "modules": modules, "languages": languages, "kubernetes": kubernetes, "indexHash": index_hash

@@ -23,7 +23,9 @@ const COST_FACTOR_IDLE: f64 = 200.0;
 /// enough.
 const STORED_EVENTS_APART: u64 = 5_000;
 const STORED_APART_MS: f64 = 30_000.0;
-/// After this many events, the age of the last one does not matter.
+/// It waits for this long after an input, whose answer it would delay.
+const STORED_CALM_US: Micros = 1_000_000;
+/// After this many events, neither of those times matters.
 const STORED_EVENTS_APART_MAX: u64 = 40_000;
 /// Storing stops this long after the user's last input, so that an idle tab does not keep writing.
 const STORED_IDLE_US_MAX: Micros = 300_000_000;
@@ -58,6 +60,10 @@ impl Conductor {
 
     /// Requests a checkpoint if one is due. Returns whether it did.
     pub(crate) fn checkpoint_if_due(&mut self, now_ms: f64) -> bool {
+        // The user is waiting for a set-up, and returns only to its end.
+        if self.control.lock_step.is_some() {
+            return false;
+        }
         let is_step_start = std::mem::take(&mut self.is_at_step_start);
         // A benchmark's load is not an input, so its state must not be mistaken for the log's.
         // The user is waiting for a scene's set-up, and rarely seeks into it.
@@ -88,8 +94,10 @@ impl Conductor {
         let cache = &self.control.cache;
         let (stored_ms, stored_events) = cache.stored.unwrap_or((f64::MIN, 0));
         let events = self.lab.world().events().abs_diff(stored_events);
+        let is_calm =
+            cache.input_us.is_some_and(|input_us| self.lab.now() >= input_us + STORED_CALM_US);
         let is_far = events >= STORED_EVENTS_APART_MAX
-            || (events >= STORED_EVENTS_APART && now_ms - stored_ms >= STORED_APART_MS);
+            || (events >= STORED_EVENTS_APART && is_calm && now_ms - stored_ms >= STORED_APART_MS);
         let is_active = |input_us| self.lab.now() < input_us + STORED_IDLE_US_MAX;
         is_far
             && self.control.is_live

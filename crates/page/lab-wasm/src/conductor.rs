@@ -34,6 +34,8 @@ use crate::startup::StartupState;
 use crate::transcript::Transcript;
 use crate::{downloads, hooks};
 
+const MOVE_DELAY_MS: f64 = 800.0;
+
 pub(crate) fn post(message: &FromLab) {
     if !downloads::is_blocked() {
         hooks::post(frame::encode(message));
@@ -114,6 +116,9 @@ pub(crate) struct Conductor {
     pub(crate) has_reported_trap: bool,
     /// Whether the members' instances are in this worker.
     pub(crate) members_are_local: bool,
+    /// When the page last waited for them there, and whether their workers have been started since.
+    local_since_ms: f64,
+    has_spawned: bool,
     instances: Vec<Option<MemberInstance>>,
     statuses: Vec<MemberStatus>,
     pub(crate) phase: Phase,
@@ -167,6 +172,8 @@ impl Conductor {
             machine_has_trapped,
             has_reported_trap: false,
             members_are_local: true,
+            local_since_ms: 0.0,
+            has_spawned: false,
             instances: Vec::new(),
             statuses: Vec::new(),
             phase: Phase::Idle,
@@ -211,6 +218,29 @@ impl Conductor {
         self.instances[usize::from(actor)] = None;
         hooks::end_member(actor);
         self.answers.ended(actor);
+    }
+
+    pub(crate) fn keep_members_local(&mut self) {
+        (self.local_since_ms, self.has_spawned) = (hooks::now_ms(), false);
+    }
+
+    /// Starting the workers takes longer than a first command, so the members move after a while.
+    pub(crate) fn move_members_if_due(&mut self, now_ms: f64) {
+        let is_awaited = !self.control.is_ready || self.control.lock_step.is_some();
+        if is_awaited || !self.members_must_move() {
+            return;
+        }
+        if now_ms >= self.local_since_ms + MOVE_DELAY_MS {
+            self.move_members_to_workers();
+        } else if now_ms >= self.local_since_ms + MOVE_DELAY_MS / 2.0
+            && !std::mem::replace(&mut self.has_spawned, true)
+        {
+            hooks::spawn_workers();
+        }
+    }
+
+    pub(crate) fn members_must_move(&self) -> bool {
+        self.control.workers && self.members_are_local
     }
 
     /// Moves the members out of this worker, if they belong in their own.

@@ -108,7 +108,18 @@ impl Conductor {
         }
         self.start_setup_script();
         while let Some(message) = self.next_message() {
+            if let Some(lock_step) = &mut self.control.lock_step {
+                lock_step.observe(&message);
+            }
             match message {
+                // These are about the workers. The statuses bring their reports.
+                ToLab::Workers { .. } | ToLab::Measure { .. } | ToLab::MeasureBarrier { .. }
+                    if self.members_must_move() =>
+                {
+                    self.control.inbox.push_front(message);
+                    self.move_members_to_workers();
+                    self.request_statuses();
+                }
                 ToLab::Complete { .. }
                 | ToLab::Kubernetes { .. }
                 | ToLab::Board { .. }
@@ -124,6 +135,9 @@ impl Conductor {
         }
         if self.run_barrier_round() {
             return true;
+        }
+        if self.control.lock_step.is_some() {
+            return self.advance_in_lock_step(now_ms);
         }
         // While time is paused, nothing else would trigger a frame when loading ends.
         self.dirty |= self.has_reported_loading && !remote_console::is_loading();
@@ -175,7 +189,11 @@ impl Conductor {
 
     /// Whether time runs as fast as possible.
     pub(crate) fn is_at_max_speed(&self) -> bool {
-        self.is_seeking() || self.control.pace.is_at_max_speed()
+        self.is_seeking() || self.control.lock_step.is_some() || self.control.pace.is_at_max_speed()
+    }
+
+    pub(crate) fn is_page_behind(&self) -> bool {
+        self.output_bytes > FRAME_OUTPUT_BYTES_MAX
     }
 
     /// The page's next message. One that needs the machines blocks the queue until they have loaded.
@@ -201,15 +219,14 @@ impl Conductor {
 
     /// Runs one window. Returns false if there is nothing to do until a message or the timer
     /// arrives.
-    fn advance(&mut self, now_ms: f64) -> bool {
+    pub(crate) fn advance(&mut self, now_ms: f64) -> bool {
         self.poll_load_benchmark(now_ms);
         let wall_us = ((now_ms - self.clock_read_ms) * 1000.0) as u64;
         self.clock_read_ms = now_ms;
         if now_ms - self.output_ms > HIDDEN_AFTER_MS {
             self.output_bytes = 0;
         }
-        let is_page_behind = self.output_bytes > FRAME_OUTPUT_BYTES_MAX;
-        if is_page_behind || matches!(self.startup, StartupState::Waiting(_)) {
+        if self.is_page_behind() || matches!(self.startup, StartupState::Waiting(_)) {
             hooks::later(SLEEP_MS_MAX);
             return false;
         }
@@ -220,17 +237,20 @@ impl Conductor {
         let is_new_traffic = has_traffic && !self.had_traffic;
         self.had_traffic = has_traffic;
         let wall_us = if is_new_traffic { 0 } else { wall_us };
-        let (target, width_us) = match self.step {
-            Some((_, until)) => (until, 1),
-            None => match self.control.pace.target(before, wall_us, has_traffic) {
-                Some(target) => (target, Micros::MAX),
-                None => return false,
-            },
+        let lock_step_us = self.control.lock_step.as_ref().map(|it| it.until_us);
+        let (target, width_us) = match (self.step, lock_step_us) {
+            (Some((_, until)), _) => (Some(until), 1),
+            (_, Some(_)) => (self.control.pace.target_at_max_speed(before), Micros::MAX),
+            _ => (self.control.pace.target(before, wall_us, has_traffic), Micros::MAX),
         };
+        let Some(target) = target else { return false };
+
         let next_input_us = self.control.pending_inputs.front().map(|input| input.time_us);
         if target > before {
             self.control.is_live = true;
-            self.move_members_to_workers();
+            // In lock-step, a step that time leaves is not the learner's.
+            self.is_at_step_start = false;
+            self.move_members_if_due(now_ms);
             if next_input_us.is_some_and(|time_us| time_us <= before) {
                 let is_ready = self.can_apply_next_recorded();
                 if is_ready {
@@ -239,7 +259,7 @@ impl Conductor {
                 return is_ready;
             }
         }
-        let limit = next_input_us.map_or(target, |time_us| time_us.min(target));
+        let limit = next_input_us.into_iter().chain(lock_step_us).fold(target, Micros::min);
         if self.run_window(limit, width_us) {
             return true;
         }
@@ -483,6 +503,10 @@ impl PageServer for Conductor {
 
     fn on_stop_at(&mut self, time_us: Option<Micros>) {
         self.control.pace.stop_at(time_us);
+    }
+
+    fn on_lock_step(&mut self, is_on: bool) {
+        self.set_lock_step(is_on);
     }
 
     fn on_complete(&mut self, call: u64, host: String, line: String, cursor: u32) {

@@ -17,6 +17,7 @@ pub mod exports;
 mod history;
 mod hooks;
 mod inputs;
+mod lock_step;
 pub mod member_instance;
 mod memory_reserve;
 mod random;

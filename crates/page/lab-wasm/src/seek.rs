@@ -2,7 +2,7 @@
 //!
 //! A checkpoint includes this instance's own memory. [`ControlState`] holds everything that must
 //! not be rewound, and crosses a restore as bytes. Members run in local instances during a seek,
-//! and move back to their workers when time next advances.
+//! and move back to their workers once time runs again.
 
 use std::collections::VecDeque;
 
@@ -16,6 +16,7 @@ use crate::checkpoints::CheckpointCache;
 use crate::conductor::{Conductor, Phase, post};
 use crate::hooks;
 use crate::inputs::replayed_call_id;
+use crate::lock_step::LockStep;
 use crate::startup::StartupState;
 
 /// The wall time between two progress reports, and before the first.
@@ -29,6 +30,7 @@ pub(crate) struct ControlState {
     /// Whether members belong in their own workers.
     pub(crate) workers: bool,
     pub(crate) want_frame: bool,
+    pub(crate) lock_step: Option<LockStep>,
     /// Whether the page is idle, so that fewer frames are needed.
     pub(crate) is_page_idle: bool,
     /// Whether [`FromLab::Ready`] has been sent.
@@ -164,8 +166,8 @@ impl Conductor {
             results: self.lab.log().results,
             hidden_lines: self.lab.hidden_lines().iter().cloned().collect(),
         }))));
+        self.keep_members_local();
         if !self.control.is_ready {
-            self.move_members_to_workers();
             self.become_ready();
         }
     }

@@ -1,6 +1,6 @@
 //! The start of a new session: the first election, then a scene's set-up script.
 //!
-//! The election runs at full speed in local instances while the members' workers start up. The
+//! The election runs at full speed, in local instances like the script. The
 //! script is entered when the first leader is elected, with time paused until the machines have
 //! loaded, and runs at maximum speed. It therefore produces the same cluster every time, as
 //! `etcd-lab sh` does.
@@ -30,9 +30,8 @@ pub(crate) enum StartupState {
 impl Conductor {
     pub(crate) fn boot(&mut self, opening: Option<OpeningScript>) {
         self.startup = StartupState::Booting(opening);
-        if self.control.workers {
-            hooks::spawn_workers();
-        }
+        // The cluster does not need the machines, but the first command will.
+        hooks::load_machines();
     }
 
     /// Runs to the first leader and on to a whole millisecond, with the same windows as
@@ -44,9 +43,7 @@ impl Conductor {
         let until = self.lab.now().max(1).next_multiple_of(1000);
         while self.run_window(until, Micros::MAX) {}
         self.lab.idle_until(until);
-        self.move_members_to_workers();
-        // The cluster does not need the machines, but the first command will.
-        hooks::load_machines();
+
         self.clock_read_ms = hooks::now_ms();
         match std::mem::replace(&mut self.startup, StartupState::Done) {
             StartupState::Booting(Some(opening)) => self.startup = StartupState::Waiting(opening),
@@ -79,6 +76,7 @@ impl Conductor {
 
     pub(crate) fn become_ready(&mut self) {
         self.control.is_ready = true;
+        self.keep_members_local();
         self.answers.with_frame(FromLab::Ready);
     }
 }

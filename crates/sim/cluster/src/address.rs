@@ -34,7 +34,7 @@ impl World {
         let runs = |slot: &&MemberSlot| slot.machine == machine && slot.process.is_alive();
         let members = self.members.iter().filter(runs).flat_map(|slot| slot.sockets.all().copied());
         let mut all: Vec<Socket> = own.chain(members).collect();
-        all.sort();
+        primitives::sort(&mut all);
         all.dedup();
         all.iter().map(|socket| format!("{}:{}", socket.ip, socket.port)).collect()
     }

@@ -43,7 +43,7 @@ impl OpenFiles {
         for (path, bytes) in &self.edits {
             files.extend(bytes.clone().map(|bytes| DiskFile { path: path.clone(), bytes }));
         }
-        files.sort_by(|one, other| one.path.cmp(&other.path));
+        primitives::sort_by(&mut files, |one, other| one.path.cmp(&other.path));
         (files, displaced)
     }
 

@@ -374,7 +374,7 @@ pub(crate) fn process_status(process: Process) -> Status {
 fn peer_views(members: &[MemberInfo]) -> Vec<PeerView> {
     let peer = |m: &MemberInfo| PeerView { id: m.id, name: m.name.clone(), learner: m.is_learner };
     let mut peers: Vec<PeerView> = members.iter().map(peer).collect();
-    peers.sort_by_key(|it| it.id);
+    primitives::sort_by(&mut peers, |one, other| one.id.cmp(&other.id));
     peers
 }
 

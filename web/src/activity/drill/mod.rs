@@ -57,7 +57,7 @@ pub(crate) struct DrillState {
     /// The etcd release for the drills that work in it.
     release: String,
     /// The call of the set-up, while that runs.
-    setup_call: Option<u64>,
+    pub(crate) setup_call: Option<u64>,
     checks: Checks,
 }
 

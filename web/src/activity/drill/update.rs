@@ -146,7 +146,7 @@ fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEvent) {
         SessionEvent::Ready if drill.phase == Phase::Preparing && drill.setup_call.is_none() => {
             // The setup runs at full speed, without being shown.
             let line = task.setup_in(&update.state.session.params.options.profile).into();
-            update.act(Action::Speed { value: Speed::Max });
+
             let call = update.next_call();
             update.drill_mut().setup_call = Some(call);
             update.send(ToLab::Input { call, input: SessionInput::setup(HOST.into(), line) });

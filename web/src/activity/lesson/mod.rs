@@ -127,8 +127,8 @@ pub(crate) struct Run {
     /// The session is being replayed from a recording.
     pub(crate) is_recorded: bool,
     player: Player,
-    /// The simulation is sped up while steps are played invisibly.
-    is_fast: bool,
+    /// Time runs at full speed, in lock-step with the page.
+    pub(crate) is_fast: bool,
     checks: Checks,
     /// The time at which the last played line finished; 0 until then.
     played_us: u64,
@@ -448,6 +448,10 @@ impl Run {
     pub(crate) fn can_bet(&self) -> bool {
         let is_settled = self.predicted.is_some() && !self.attempts.is_empty();
         self.phase != Phase::Passed && self.evidence.is_none() && !is_settled
+    }
+
+    fn has_passed_earlier_step(&self) -> bool {
+        self.phase == Phase::Passed && self.step_index < self.target
     }
 
     /// Whether the step is passed and its experiment has run.

@@ -31,8 +31,6 @@ use frame::{Action, CTRL_C, CTRL_D, HighlightTarget, Speed, StepEvaluation, ToLa
 use practice::Experiment;
 use std::rc::Rc;
 
-/// The speed while steps are played invisibly. It is limited, since time also passes between lines.
-const FAST_FORWARD_PPM: u64 = 20_000_000;
 /// The wall-clock delay before each visibly played line, so that the previous output can be read.
 const LINE_DELAY_MS: u32 = 900;
 /// A solution that has not passed this long after its last line is rerun in a fresh session.
@@ -136,13 +134,12 @@ fn resume_recorded(update: &mut LessonUpdate<'_>) {
     hold::restore(update);
 }
 
-/// Speeds up time while steps are played invisibly.
+/// Runs time at full speed, until [`restore_speed`].
 pub(super) fn speed_up(update: &mut LessonUpdate<'_>) {
-    update.act(Action::Speed { value: Speed::Ppm(FAST_FORWARD_PPM) });
     update.run_mut().is_fast = true;
 }
 
-/// Ends [`speed_up`]. Otherwise the speed that the learner chose stays.
+/// Also undoes a speed that a played line has set. Otherwise the learner's own stays.
 pub(super) fn restore_speed(update: &mut LessonUpdate<'_>) {
     if std::mem::take(&mut update.run_mut().is_fast) {
         update.act(Action::Speed { value: Speed::default() });
@@ -154,6 +151,7 @@ pub(super) fn play_setup(update: &mut LessonUpdate<'_>) {
     let Some(lesson) = update.learning().lesson.clone() else { return };
     // The set-up of a timed lesson is its session's opening, and the time until its first command.
     if timed::is_timed(&lesson) {
+        speed_up(update);
         return timed::play(update, 0, true);
     }
     let is_first = update.run().target == 0 && !update.run().shows_solution;
@@ -171,6 +169,7 @@ pub(super) fn advance_player(update: &mut LessonUpdate<'_>) {
     if update.run().is_playing_script() {
         match timed::advance(update) {
             true if update.run().phase == Phase::Preparing => begin_step(update, 0),
+            true if update.run().has_passed_earlier_step() => begin_next_step(update),
             true if update.run().is_played => request_evaluation(update),
             _ => {}
         }
@@ -190,6 +189,7 @@ pub(super) fn advance_player(update: &mut LessonUpdate<'_>) {
         None if was_playing && run.player.is_done() => {
             run.played_us = status.now_us.max(1);
             match run.phase {
+                _ if run.has_passed_earlier_step() => begin_next_step(update),
                 _ if run.checks.pending_call.is_some() => {}
                 // The lesson's setup has finished.
                 Phase::Preparing => begin_step(update, 0),
@@ -234,6 +234,7 @@ fn console_status(update: &LessonUpdate<'_>) -> ConsoleStatus {
         now_us: frame.time_us,
         is_busy: host.is_some_and(|host| host.busy),
         is_reading: host.is_some_and(|host| host.reading),
+        is_paused: frame.held,
     }
 }
 
@@ -242,6 +243,10 @@ pub(super) fn begin_step(update: &mut LessonUpdate<'_>, at: usize) {
     let step = update.learning().lesson.as_ref().and_then(|lesson| lesson.steps.get(at));
     let id = step.map_or(END_STEP_ID, |step| &step.id).to_string();
     show_step(update, at, Some(id));
+}
+
+fn begin_next_step(update: &mut LessonUpdate<'_>) {
+    begin_step(update, update.run().step_index + 1);
 }
 
 /// Shows a step. With an id it begins now; without one, the session is already at its beginning.
@@ -402,7 +407,11 @@ fn on_step_passed(update: &mut LessonUpdate<'_>) {
     last.into_iter().for_each(|line| count_tip(update, &line));
     let run = update.run().clone();
     if run.step_index < run.target {
-        return begin_step(update, run.step_index + 1);
+        // The later steps may need the rest of the solution.
+        if !run.is_playing() {
+            begin_next_step(update);
+        }
+        return;
     }
     update.record_step_passed();
     sequence::on_result(update);
@@ -410,7 +419,7 @@ fn on_step_passed(update: &mut LessonUpdate<'_>) {
         return;
     }
     if run.is_skipped {
-        return begin_step(update, run.step_index + 1);
+        return begin_next_step(update);
     }
     if let Some(outcome) = update.learning().current_step().map(|step| run.step_outcome(step)) {
         record_outcome(update, outcome);

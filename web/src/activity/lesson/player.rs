@@ -1,7 +1,7 @@
 //! Enters console lines as a user would: each once the previous one has finished, needs a
 //! continuation, or reads input. Lesson tests use the native equivalent, `lab::typing`. Pure.
 
-use frame::{CONTROL_KEY_DELAY_US, CTRL_C, CTRL_D};
+use frame::{CONTROL_KEY_DELAY_US, CTRL_C, CTRL_D, LINGER_US};
 use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -11,6 +11,8 @@ pub(crate) struct Player {
     entered: Option<PendingLine>,
     /// Do not show the lines in the console.
     pub(crate) is_quiet: bool,
+    /// After the last quiet line, background programs get until then.
+    linger_until_us: Option<u64>,
     /// In a timed lesson, this takes the place of the lines.
     pub(super) script: Option<crate::activity::lesson::timed::Script>,
 }
@@ -32,15 +34,19 @@ pub(crate) struct ConsoleStatus {
     pub(crate) now_us: u64,
     pub(crate) is_busy: bool,
     pub(crate) is_reading: bool,
+    pub(crate) is_paused: bool,
 }
 
 impl Player {
     pub(crate) fn new(lines: &[String], is_quiet: bool) -> Player {
-        Player { lines: lines.iter().cloned().collect(), entered: None, is_quiet, script: None }
+        Player { lines: lines.iter().cloned().collect(), is_quiet, ..Player::default() }
     }
 
     pub(crate) fn is_done(&self) -> bool {
-        self.lines.is_empty() && self.entered.is_none() && self.script.is_none()
+        self.lines.is_empty()
+            && self.entered.is_none()
+            && self.script.is_none()
+            && self.linger_until_us.is_none()
     }
 
     /// The number of lines that have not finished.
@@ -53,7 +59,10 @@ impl Player {
         let is_key = self.lines.front().is_some_and(|line| line == CTRL_C || line == CTRL_D);
         if self.entered.as_ref().is_some_and(|entered| entered.is_finished(moment, is_key)) {
             self.entered = None;
+            self.linger_until_us =
+                (self.is_quiet && self.lines.is_empty()).then_some(moment.now_us + LINGER_US);
         }
+        self.linger_until_us.take_if(|until_us| moment.is_paused || moment.now_us >= *until_us);
         if self.entered.is_some() { None } else { self.lines.pop_front() }
     }
 
@@ -107,7 +116,8 @@ mod tests {
         Player::new(&lines, true)
     }
 
-    const IDLE: ConsoleStatus = ConsoleStatus { now_us: 0, is_busy: false, is_reading: false };
+    const IDLE: ConsoleStatus =
+        ConsoleStatus { now_us: 0, is_busy: false, is_reading: false, is_paused: false };
     const BUSY: ConsoleStatus = ConsoleStatus { is_busy: true, ..IDLE };
     const READING: ConsoleStatus = ConsoleStatus { is_busy: true, is_reading: true, ..IDLE };
 
@@ -124,6 +134,8 @@ mod tests {
         assert!(!player.is_done());
         player.mark_ended();
         assert_eq!(player.next_line(IDLE), None);
+        assert!(!player.is_done(), "a background program gets some time");
+        player.next_line(ConsoleStatus { now_us: LINGER_US, ..IDLE });
         assert!(player.is_done());
     }
 

@@ -151,6 +151,11 @@ impl Workbench {
     }
 
     fn receive_frame(&mut self, frame: Frame) {
+        if self.session.is_setting_up {
+            self.session.frame = Rc::new(frame);
+            return self.rename_consoles();
+        }
+
         let announcement = if self.session.started {
             draw::wording::announcements(&self.session.frame, &frame, &current_language())
         } else {

@@ -77,6 +77,7 @@ pub(super) fn run_events(controller: &Rc<Controller>) {
         }
     }
     queue.is_running.set(false);
+    super::lock_step::follow_activity(controller);
 }
 
 fn handle_event(controller: &Rc<Controller>, event: ActivityEvent) {

@@ -11,6 +11,7 @@ pub(crate) mod hidden_lines;
 pub(crate) mod idle;
 pub(crate) mod input_queue;
 mod interventions;
+mod lock_step;
 pub(crate) mod manual;
 pub(crate) mod new_cluster;
 pub(crate) mod other_cluster;
@@ -557,7 +558,8 @@ impl Controller {
         let next = request_animation_frame(move |now_ms| {
             // Release the handle first, since drawing may request the next animation frame.
             let done = controller.next_draw.borrow_mut().take();
-            if !controller.throttle.should_render(now_ms) {
+            if !controller.throttle.should_render(now_ms, controller.state().session.is_setting_up)
+            {
                 controller.schedule_redraw();
                 return drop(done);
             }

@@ -30,6 +30,11 @@ impl PreparedSession {
         let _ = self.session.conductor.as_ref().map(|it| it.send(message));
     }
 
+    fn set_lock_step(&mut self, is_on: bool) {
+        self.session.is_in_lock_step = is_on;
+        self.send(&ToLab::LockStep { is_on });
+    }
+
     /// Time advances only while frames are requested.
     fn request_frame(&mut self) {
         self.session.is_frame_pending = !self.is_set_up;
@@ -43,8 +48,7 @@ impl PreparedSession {
         match &message {
             FromLab::Frame(_) => self.request_frame(),
             FromLab::Ready => {
-                let action = Action::Speed { value: Speed::Max };
-                self.send(&ToLab::Act { call: next_call(), action });
+                self.set_lock_step(true);
                 let call = *self.setup_call.insert(next_call());
                 let input = SessionInput::setup(HOST.into(), self.cluster.setup.clone());
                 self.send(&ToLab::Input { call, input });
@@ -54,6 +58,7 @@ impl PreparedSession {
                 for action in [Action::Speed { value: Speed::default() }, Action::Hold] {
                     self.send(&ToLab::Act { call: next_call(), action });
                 }
+                self.set_lock_step(false);
             }
             _ => {}
         }
@@ -95,7 +100,7 @@ impl Controller {
             opening: None,
         };
         let mut prepared = PreparedSession {
-            session: Session { number, conductor: Some(conductor), is_frame_pending: false },
+            session: Session::new(number, Some(conductor)),
             state: State::new(params),
             cluster,
             setup_call: None,

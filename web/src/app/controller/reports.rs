@@ -70,6 +70,7 @@ pub(crate) fn query_membership_if_due(controller: &Rc<Controller>) {
     }
     if state.session.ready
         && state.session.seeking.is_none()
+        && !state.session.is_setting_up
         && controller.membership_hash.replace(hash) != hash
     {
         controller.ask(Membership, |controller, report| {

@@ -97,7 +97,7 @@ pub(crate) fn open(controller: &Rc<Controller>, link: Link) {
 /// Shows an activity that waits for its cluster, and tells it to load.
 pub(super) fn begin(controller: &Rc<Controller>, waiting: State, opening: Option<Opening>) {
     let number = controller.next_session_number();
-    exchange(controller, waiting, Session { number, conductor: None, is_frame_pending: false });
+    exchange(controller, waiting, Session::new(number, None));
     controller.change_state(State::show_activity);
     controller.switcher.opening.replace(opening);
     notify(controller, Signal::Start);
@@ -235,7 +235,7 @@ pub(super) fn attach_conductor(controller: &Rc<Controller>, state: State) -> boo
         })
     });
 
-    exchange(controller, state, Session { number, conductor, is_frame_pending: false });
+    exchange(controller, state, Session::new(number, conductor));
     worker.map_err(|text| controller.fail_session(number, text)).is_ok()
 }
 

@@ -12,6 +12,9 @@ const INTERVAL_FACTOR: f64 = 4.0;
 /// Caps the cost counted for one slow render, such as the first.
 const COST_MAX_MS: f64 = 12.0;
 
+/// A set-up shows only its progress.
+const SETUP_INTERVAL_MS: f64 = 150.0;
+
 /// Tolerance for jitter in the timing of animation frames.
 const JITTER_MS: f64 = 4.0;
 
@@ -25,9 +28,11 @@ pub(crate) struct RenderThrottle {
 
 impl RenderThrottle {
     /// Whether to render in the animation frame that starts now.
-    pub(crate) fn should_render(&self, now_ms: f64) -> bool {
+    pub(crate) fn should_render(&self, now_ms: f64, is_setting_up: bool) -> bool {
         let passed_ms = now_ms - self.drawn_ms.get();
-        let draws = passed_ms + JITTER_MS >= self.cost_ms.get() * INTERVAL_FACTOR;
+        let apart_ms =
+            if is_setting_up { SETUP_INTERVAL_MS } else { self.cost_ms.get() * INTERVAL_FACTOR };
+        let draws = passed_ms + JITTER_MS >= apart_ms;
         if draws {
             self.drawn_ms.set(now_ms);
         }
@@ -49,7 +54,7 @@ mod tests {
     fn count_rendered_frames(cost_ms: f64) -> usize {
         let pace = RenderThrottle::default();
         let draw = |frame: u32| {
-            let draws = pace.should_render(f64::from(frame) * 1000.0 / 60.0);
+            let draws = pace.should_render(f64::from(frame) * 1000.0 / 60.0, false);
             if draws {
                 pace.record_render_time(cost_ms);
             }

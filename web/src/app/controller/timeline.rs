@@ -9,6 +9,7 @@ use crate::browser::language::fill;
 use crate::browser::promise::Deferred;
 use crate::session::branches::SeekTarget;
 use crate::session::query::{Encoded, PreviousStep};
+use crate::session::state::SessionState;
 use crate::session::timeline::TimelineEvent;
 use draw::texts;
 use frame::session::Moment;
@@ -35,8 +36,8 @@ pub(crate) const OVERVIEW: Encoded = Encoded(Query::Overview(overview::Query::Al
 /// Asks for the overview if the frames have shown a change. Called after every message and
 /// before every seek.
 pub(crate) fn refresh_overview(controller: &Rc<Controller>) {
-    if controller.state().session.timeline.is_stale && controller.state().session.seeking.is_none()
-    {
+    let is_at_rest = |it: &SessionState| it.seeking.is_none() && !it.is_setting_up;
+    if controller.state().session.timeline.is_stale && is_at_rest(&controller.state().session) {
         controller.dispatch(Event::Timeline(TimelineEvent::OverviewRequested));
         controller.ask(OVERVIEW, |controller, overview| {
             controller.dispatch(Event::Timeline(TimelineEvent::Overview(overview)));

@@ -140,7 +140,7 @@ impl ElectionLog {
         let mut votes: Vec<&Message> =
             messages.iter().filter(|it| is_vote_request(it) || is_vote_response(it)).collect();
         // raft-rs sends requests in the order of a hash map.
-        votes.sort_by_key(|it| it.to);
+        primitives::sort_by(&mut votes, |one, other| one.to.cmp(&other.to));
         for message in votes {
             let id = raft.id;
             let term = raft.term;

@@ -76,7 +76,7 @@ fn member_add(
     check_urls(&request.peer_ur_ls)?;
     ctx.check_admin(caller.metadata)?;
     let mut peer_urls = request.peer_ur_ls;
-    peer_urls.sort();
+    primitives::sort(&mut peer_urls);
     let unix_s = (ctx.flags.epoch_us + ctx.now) / 1_000_000;
     let member = MemberInfo {
         id: id::member_id(&peer_urls, "", Some(unix_s)),

@@ -58,7 +58,7 @@ impl Alarms {
     pub(super) fn to_bucket(&self) -> Vec<(Vec<u8>, Vec<u8>)> {
         let mut pairs: Vec<_> =
             self.get(0).map(|alarm| (alarm.encode_to_vec(), Vec::new())).collect();
-        pairs.sort();
+        primitives::sort(&mut pairs);
         pairs
     }
 

@@ -107,10 +107,10 @@ impl State {
         // would skip an entry; if lower, it would apply one twice.
         if let Some((_, meta)) = buckets.iter_mut().find(|(name, _)| *name == "meta") {
             meta.extend(place.meta_pairs());
-            meta.sort();
+            primitives::sort(meta);
         }
 
-        buckets.sort_by(|one, other| one.0.cmp(other.0));
+        primitives::sort_by(&mut buckets, |one, other| one.0.cmp(other.0));
         let behind = buckets.split_off(buckets.partition_point(|(name, _)| *name < KEY_BUCKET));
         self.write_buckets(buckets, &behind, written).map_err(write_error)
     }

@@ -43,7 +43,7 @@ pub(crate) fn with_storage_version(file: &Bytes, version: Option<&str>) -> Resul
     let meta = buckets.entry(Bytes::from_static(b"meta")).or_default();
     meta.retain(|(key, _)| key != STORAGE_VERSION);
     meta.extend(version.map(|text| (STORAGE_VERSION.to_vec(), text.into())));
-    meta.sort();
+    primitives::sort(meta);
     write(buckets, db.size_bytes())
 }
 
@@ -168,7 +168,7 @@ pub(crate) fn with_membership(
         meta.push((SCHEDULED_COMPACT_REV.to_vec(), revision_key(latest)));
     }
     meta.extend(place.meta_pairs());
-    meta.sort();
+    primitives::sort(meta);
     Ok((write(buckets, db.size_bytes())?, bumped))
 }
 

@@ -204,8 +204,8 @@ impl Membership {
         let mut members: Vec<_> = all.map(|m| (hex(m.id), json(m))).collect();
         let mut removed: Vec<_> =
             self.removed.iter().map(|id| (hex(*id), b"removed".to_vec())).collect();
-        members.sort();
-        removed.sort();
+        primitives::sort(&mut members);
+        primitives::sort(&mut removed);
         let version = self.cluster_version.iter();
         let mut cluster: Vec<_> =
             version.map(|v| (CLUSTER_VERSION.to_vec(), v.clone().into_bytes())).collect();

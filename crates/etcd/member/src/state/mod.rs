@@ -373,7 +373,7 @@ impl State {
     pub(crate) fn visit_bucket_bytes(&self, mut feed: impl FnMut(&[u8])) {
         let mut buckets = self.small_buckets();
         buckets.push(("key", Pairs::new()));
-        buckets.sort_by(|one, other| one.0.cmp(other.0));
+        primitives::sort_by(&mut buckets, |one, other| one.0.cmp(other.0));
         for (name, pairs) in buckets {
             feed(name.as_bytes());
             let mut pair = |(key, value): (Vec<u8>, Vec<u8>)| {

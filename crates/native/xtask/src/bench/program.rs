@@ -23,9 +23,11 @@ seq $((100 * N)) | sed 's/.*/etcdctl put key-& value/' > puts.sh
 "#;
 
 /// `ready LINE` repeats a line until it succeeds, and then ends the server that was started last.
+/// etcdctl would wait for a second after a refused connection.
 const FUNCTIONS: &str = r#"
 ready() { until "$@"; do kill -0 $! && sleep 0.005; done; kill $!; }
-ctl() { "$LAB" etcdctl --endpoints=127.0.0.1:$PORT --dial-timeout=50ms "$@"; }
+listens() { true 2> /dev/null < /dev/tcp/127.0.0.1/$PORT; }
+ctl() { listens && "$LAB" etcdctl --endpoints=127.0.0.1:$PORT "$@"; }
 up() { "$LAB" up --no-open --page "$PAGE" --client-port $PORT --port $OTHER_PORT --members 1 & }
 "#;
 
@@ -63,7 +65,7 @@ const COMMANDS: [(&str, &str); 23] = [
     (
         "serve",
         r#""$LAB" serve --no-open --page "$PAGE" --port $PORT --add-lessons course &
-        ready bash -c ": < /dev/tcp/127.0.0.1/$PORT""#,
+        ready listens"#,
     ),
     ("export", r#""$LAB" export site --page "$PAGE" --add-lessons course"#),
     ("completions and version", r#""$LAB" completions bash; "$LAB" version"#),

@@ -76,12 +76,9 @@ pub(super) fn all() -> Vec<Wait> {
     waits
 }
 
-/// Fills the browser's caches of files and of compiled code.
-pub(super) fn warm_up(lab: &LabPage) {
-    for query in [LESSONS[1], "scene=kubeadm", "scene=kubeadm", "seed=1"] {
-        lab.clear_storage();
-        open(lab, query);
-    }
+/// They fill the browser's caches of files and of compiled code.
+pub(super) fn warm_ups() -> [Wait; 3] {
+    [LESSONS[1], "scene=kubeadm", "seed=1"].map(|query| Wait::new("warm-up", query, open))
 }
 
 fn open(lab: &LabPage, query: &str) -> Value {
@@ -156,6 +153,7 @@ fn turn_slides(lab: &LabPage, id: &str, is_back: bool) -> Value {
     work_in(lab, &format!("lesson={id}&present"));
     let turn = |key: &str| {
         longest((0..4).map(|_| {
+            lab.id("present-next").and(":enabled").wait();
             std::thread::sleep(READING_TIME / 2);
             time(lab, &format!("waits.turnSlide('{key}')"))
         }))

@@ -1,6 +1,6 @@
 //! Everything that a returning visitor waits for, and the causes of the ten longest waits.
 //!
-//! Files come from loopback and the browser's cache, and stored work is cleared before each wait.
+//! Files come from loopback and the browser's cache, and each wait has a new tab without stored work.
 
 mod list;
 
@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use etcd_lab_tests::browser::{LabPage, dist_dir};
-use serde_json::Value;
+use serde_json::{Value, json};
 use site::Server;
 
 use crate::first_visit::BASELINE_VARIABLE;
@@ -49,19 +49,32 @@ pub(crate) fn measure(filters: &[String]) {
         let copy = copy_with_probe(&dist);
         let server = Server::ephemeral(copy.clone()).expect("a free port");
         let lab = LabPage::visit(&server.url());
-        lab.run_in_every_document(&format!("{{\n{}\n}}", include_str!("page.js")));
-        list::warm_up(&lab);
+        let run = |wait: &Wait| Times::read(&in_new_tab(&lab, &wait.run));
+        list::warm_ups().iter().for_each(|wait| _ = run(wait));
 
         let mut measured = Vec::new();
         for wait in &waits {
-            lab.clear_storage();
-            let times = Times::read(&(wait.run)(&lab));
+            let times = run(wait);
             eprintln!("{build}\t{}\t{} ms\t{}", wait.name, times.total_ms(), times.describe());
             measured.push((wait, times));
         }
         report(build, measured);
         fs::remove_dir_all(copy).expect("the copy can be removed");
     }
+}
+
+/// A new tab has a new process, which has compiled nothing yet.
+fn in_new_tab(lab: &LabPage, run: &dyn Fn(&LabPage) -> Value) -> Value {
+    let blank = lab.current_tab();
+    lab.open_tab();
+    lab.run_in_every_document(&format!("{{\n{}\n}}", include_str!("page.js")));
+    let stores = json!({"origin": lab.url().trim_end_matches('/'), "storageTypes": "local_storage,indexeddb"});
+    lab.call_cdp("Storage.clearDataForOrigin", stores);
+
+    let times = run(lab);
+    lab.close_tab();
+    lab.switch_to_tab(&blank);
+    times
 }
 
 /// Prints the median and the longest wait of each kind, and then the longest of all.

@@ -3,13 +3,10 @@
 
 /** @typedef {[startMs: number, endMs: number]} Span */
 
-// An installed service worker would refuse the script with the probe.
-Reflect.deleteProperty(Navigator.prototype, 'serviceWorker');
-
 /** @type {Span[]} */
 const compilations = [];
 const { compileStreaming } = WebAssembly;
-WebAssembly.compileStreaming = (response) => {
+WebAssembly.compileStreaming = (/** @type {Response} */ response) => {
   const start = performance.now();
   return compileStreaming(response).finally(() => compilations.push([start, performance.now()]));
 };
@@ -39,7 +36,8 @@ async function usable() {
 
 /** @type {(key: string) => Promise<void>} */
 async function turnSlide(key) {
-  const shown = () => `${find('[data-slide]')?.dataset.slide} ${location.search}`;
+  const texts = () => [...document.querySelectorAll('.slide-title, .caption, .slide-output')].map((it) => it.textContent);
+  const shown = () => `${find('[data-slide]')?.dataset.slide} ${texts()} ${location.search} ${lab().state().held}`;
   const before = shown();
   document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
   await until(() => shown() !== before && !find('.setup:not([hidden]), [data-testid=seek-progress]:not([hidden])'));
@@ -83,9 +81,10 @@ const time = (wait, start = performance.now()) => wait().then(() => split(start,
 
 /** @type {(selector: string) => Promise<void>} */
 async function press(selector) {
-  const before = location.search;
+  const shown = () => `${find('[data-drill]')?.dataset.drill} ${location.search}`;
+  const before = shown();
   find(selector)?.click();
-  await until(() => location.search !== before);
+  await until(() => shown() !== before);
   await usable();
 }
 

@@ -6,7 +6,8 @@ use crate::activity::learner::add_drill_result;
 use crate::activity::learner::assignment::change_work;
 use crate::activity::learner::drill_results::Outcome;
 use crate::activity::learner::exam_store::AttemptPlace;
-use crate::activity::lesson::play::{restore_speed, speed_up};
+use frame::Speed;
+
 use crate::activity::lesson::update::{LessonEvent, LessonUpdate};
 use crate::activity::lesson::{Phase, open};
 use crate::activity::link::Link;
@@ -24,6 +25,8 @@ use session_format::{DecodeOutcome, Session, link};
 use std::rc::Rc;
 
 const POLL_MS: u32 = 100;
+/// The polls must not miss the end of the time that a task has to settle.
+const SETTLING_SPEED: Speed = Speed::Ppm(20_000_000);
 /// A task that has not settled after this many polls is graded when the exam is handed in.
 const SWITCH_POLLS_MAX: u32 = 150;
 /// Handing in waits this long for a task's replay, and again for its cluster to settle.
@@ -386,7 +389,7 @@ fn grade(update: &mut LessonUpdate<'_>, task: &TaskRef) {
             }
             match is_settling(&attempt) && can_wait {
                 true if is_checked => {
-                    speed_up(update);
+                    update.act(Action::Speed { value: SETTLING_SPEED });
                     update.act(Action::Play);
                     set_stage(update, Stage::Settle);
                 }
@@ -397,7 +400,7 @@ fn grade(update: &mut LessonUpdate<'_>, task: &TaskRef) {
         }
         (Stage::Settle, _) => {
             if !can_wait || !update.learner().exam.attempt.as_deref().is_some_and(is_settling) {
-                restore_speed(update);
+                update.act(Action::Speed { value: Speed::default() });
                 return finish_grading(update, task, next);
             }
         }

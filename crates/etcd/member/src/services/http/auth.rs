@@ -158,7 +158,7 @@ fn user_response(ctx: &mut ServiceContext<'_>, name: &str) -> Result<HttpRespons
 fn roles_response(ctx: &mut ServiceContext<'_>) -> Result<HttpResponse, V2AuthError> {
     let mut names = vec![ROOT.to_owned()];
     names.extend(v2_names(ctx, "roles")?);
-    names.sort();
+    primitives::sort(&mut names);
     let roles = names.iter().map(|name| v2_role(ctx, name).map(|role| role.to_json()));
     let roles = roles.collect::<Result<Vec<String>, _>>()?;
     Ok(json_line_response(format!("{{\"roles\":{}}}", list_or_null(&roles))))

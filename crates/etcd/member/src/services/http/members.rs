@@ -120,7 +120,7 @@ pub(super) fn handle_machines(ctx: &ServiceContext<'_>, http_call: &HttpCall<'_>
     let members = ctx.state.membership().members();
     let mut urls: Vec<&str> =
         members.flat_map(|member| &member.client_urls).map(String::as_str).collect();
-    urls.sort();
+    primitives::sort(&mut urls);
     HttpResponse::text(200, urls.join(", "))
 }
 
@@ -251,7 +251,7 @@ fn parse_peer_urls(http_call: &HttpCall<'_>) -> Result<Vec<String>, HttpResponse
     if checked.is_empty() {
         return Err(bad("no valid URLs given".into()));
     }
-    checked.sort();
+    primitives::sort(&mut checked);
     Ok(checked)
 }
 

@@ -485,7 +485,7 @@ fn collect_calls(ctx: &ServiceContext<'_>, families: &mut Families) {
         handling,
     );
     for lines in [&mut started, &mut handled] {
-        lines.sort_by(|one, other| one.0.cmp(&other.0));
+        primitives::sort_by(lines, |one, other| one.0.cmp(&other.0));
     }
     families.add(
         "grpc_server_started_total",

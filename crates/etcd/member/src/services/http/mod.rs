@@ -201,7 +201,7 @@ impl HttpResponse {
                 .with_header("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE")
                 .with_header("Access-Control-Allow-Origin", origin);
         }
-        self.headers.sort_by(|one, other| one.name.cmp(&other.name));
+        primitives::sort_by(&mut self.headers, |one, other| one.name.cmp(&other.name));
         Response { status: self.status, headers: self.headers, body: self.body.into() }
     }
 }

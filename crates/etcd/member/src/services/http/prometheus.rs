@@ -48,7 +48,7 @@ impl Families {
     }
 
     pub(super) fn into_text(mut self) -> String {
-        self.0.sort_by(|one, other| one.name.cmp(other.name));
+        primitives::sort_by(&mut self.0, |one, other| one.name.cmp(other.name));
         let mut text = String::new();
         for Family { name, help, kind, lines } in self.0 {
             let _ = writeln!(text, "# HELP {name} {help}\n# TYPE {name} {kind}");

@@ -115,7 +115,7 @@ impl User {
             }
             roles.retain(|known| known != role);
         }
-        roles.sort();
+        primitives::sort(&mut roles);
         let password = match change.password.as_str() {
             "" => self.password.clone(),
             password => password.to_owned(),
@@ -220,7 +220,7 @@ fn grant_patterns(
         }
         list.push(pattern.clone());
     }
-    list.sort();
+    primitives::sort(&mut list);
     Ok(Some(list))
 }
 
@@ -228,7 +228,7 @@ fn grant_patterns(
 fn revoke_patterns(known: &NullableList, less: &NullableList) -> NullableList {
     let mut list = known.clone().unwrap_or_default();
     list.retain(|pattern| !less.iter().flatten().any(|gone| gone == pattern));
-    list.sort();
+    primitives::sort(&mut list);
     Some(list)
 }
 

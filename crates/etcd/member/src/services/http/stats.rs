@@ -65,7 +65,7 @@ fn leader_stats(ctx: &ServiceContext<'_>) -> String {
             )
         })
         .collect();
-    followers.sort();
+    primitives::sort(&mut followers);
     format!("{{\"leader\":\"{:x}\",\"followers\":{{{}}}}}", ctx.member_id, followers.join(","))
 }
 

@@ -440,6 +440,20 @@ fn a_prediction_precedes_the_goal_and_browser_back_returns_to_the_step() {
     assert_eq!(lab.eval(starts), json!([1, 0]));
 }
 
+/// A line such as `lab latency` is played without a shell.
+#[test]
+fn a_set_up_goes_on_after_a_line_that_needs_no_shell() {
+    let lab = LabPage::start();
+    lab.open("?lesson=h7&step=spread");
+    wait_for_step(&lab, "spread");
+    assert_ne!(
+        lab.exec_api("ssh etcd-3 etcdctl put a b").0,
+        0,
+        "the last step has cut the network"
+    );
+    lab.assert_clean();
+}
+
 #[test]
 fn input_waits_for_the_set_up_and_reset_step_always_works() {
     let lab = LabPage::start();

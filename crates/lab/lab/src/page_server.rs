@@ -148,8 +148,11 @@ pub trait PageServer {
         }
         let is_line = input.command().is_some() || matches!(input, SessionInput::Upload { .. });
         let is_click = matches!(input, SessionInput::Intervention(_));
+        let is_manual = matches!(input, SessionInput::Manual(_));
         let applied = self.apply_input(input);
         let (_, answers) = self.session();
+        let done =
+            |code, output| FromLab::Done { call, code, output, after: CommandEnd::default() };
         match applied {
             Ok(Applied::Started(exec)) => {
                 answers.exec(exec, call);
@@ -159,13 +162,10 @@ pub trait PageServer {
             Err(text) if is_line => {
                 let output = format!("{text}\n");
                 answers.with_frame(FromLab::Output { call, stderr: true, text: output.clone() });
-                answers.with_frame(FromLab::Done {
-                    call,
-                    code: 1,
-                    output,
-                    after: CommandEnd::default(),
-                });
+                answers.with_frame(done(1, output));
             }
+            // This line of a set-up needs no shell, and the page waits for its end too.
+            Ok(Applied::Done(output)) if is_manual => answers.with_frame(done(0, output)),
             // Keys for an unknown terminal are ignored.
             Ok(Applied::Done(_)) | Err(_) => {}
         }

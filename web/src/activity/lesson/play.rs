@@ -13,7 +13,7 @@ use super::sequence::Watching;
 use super::update::{
     LessonEvent, LessonUpdate, count_tip, record_outcome, save_answers, save_attempt, save_progress,
 };
-use super::{ConsoleStatus, Phase, Player, exam, hold, missing_step_notice, sequence, timed};
+use super::{ConsoleStatus, Phase, Player, Run, exam, hold, missing_step_notice, sequence, timed};
 use crate::activity::event::SessionEvent;
 use crate::activity::guide::step::Checks;
 use crate::activity::learner::assignment::start_assignment_clock;
@@ -37,6 +37,8 @@ const LINE_DELAY_MS: u32 = 900;
 const SETTLE_US: u64 = 40_000_000;
 /// After this much of that wait, the rest runs fast.
 const PATIENCE_US: u64 = 3_000_000;
+/// A set-up waits this long for an earlier step to pass: the longest `settle_s` that a step can have.
+const EARLIER_STEP_US_MAX: u64 = 600_000_000;
 /// Lets the cluster settle after the first election, before any lines are played.
 const SETTLE_COMMAND: &str = "sleep 1";
 
@@ -94,12 +96,8 @@ pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEve
             if can_evaluate && update.run().checks.is_due(&update.state.session.frame) {
                 request_evaluation(update);
             }
-            // A skipped step's solution may fail because of earlier changes.
-            let is_waiting = run.phase == Phase::Open && run.is_skipped && run.played_us > 0;
-            if is_waiting && *now_us > run.played_us + SETTLE_US {
-                restart_at(update, run.step_index + 1);
-            } else if is_waiting && *now_us > run.played_us + PATIENCE_US && !run.is_fast {
-                speed_up(update);
+            if run.phase == Phase::Open && run.played_us > 0 {
+                wait_for_solution(update, run, now_us.saturating_sub(run.played_us));
             }
         }
         SessionEvent::Evaluation(call, evaluation) if Some(*call) == run.checks.pending_call => {
@@ -109,6 +107,21 @@ pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEve
             }
         }
         _ => {}
+    }
+}
+
+/// A played solution has not passed yet. That of a skipped step may fail because of earlier changes.
+fn wait_for_solution(update: &mut LessonUpdate<'_>, run: &Run, waited_us: u64) {
+    if run.is_skipped && waited_us > SETTLE_US {
+        restart_at(update, run.step_index + 1);
+    } else if run.is_skipped && waited_us > PATIENCE_US {
+        speed_up(update);
+    } else if run.step_index < run.target && waited_us > EARLIER_STEP_US_MAX {
+        let number = run.step_index + 1;
+        fail(
+            update,
+            fill("This step cannot be set up: the solution of step {0} fails.", &[&number]),
+        );
     }
 }
 

@@ -168,6 +168,19 @@ fn earlier_steps_are_played_invisibly_and_do_not_count() {
 }
 
 #[test]
+fn a_set_up_ends_with_an_error_if_an_earlier_solution_does_not_pass() {
+    let mut page = Page::new();
+    page.has_wrong_solution = true;
+    page.open_lesson(2);
+    page.jump_to(600_000_000);
+    assert!(page.state.wants_lock_step());
+
+    page.jump_to(602_000_000);
+    assert!(matches!(page.run().phase, Phase::Failed(text) if text.contains("step 1")));
+    assert!(!page.state.wants_lock_step());
+}
+
+#[test]
 fn only_the_first_answer_to_a_quiz_question_counts() {
     let mut page = at_step(3);
     [Answer(0, 1), Answer(0, 0), Answer(1, 0)].into_iter().for_each(|event| page.send(event));

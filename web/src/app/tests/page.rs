@@ -109,6 +109,7 @@ pub(super) struct Page {
     pub(super) after_step: AfterStep,
     /// The lesson's lines have times, and the model pauses as the conductor does.
     pub(super) is_timed: bool,
+    pub(super) has_wrong_solution: bool,
     /// Sessions are stored, so that opening an activity continues it.
     pub(super) keeps_sessions: bool,
     is_held: bool,
@@ -143,6 +144,7 @@ impl Page {
             state: State::new(crate::session::params::parse("")),
             after_step: AfterStep::Nothing,
             is_timed: false,
+            has_wrong_solution: false,
             keeps_sessions: false,
             is_held: false,
             stop_us: None,
@@ -301,7 +303,10 @@ impl Page {
             ..Guidance::default()
         };
         let steps = STEPS.map(guidance).into();
-        let lesson = if self.is_timed { timed_lesson() } else { lesson() };
+        let mut lesson = if self.is_timed { timed_lesson() } else { lesson() };
+        if self.has_wrong_solution {
+            lesson.steps[0].solution = vec!["bad".into()];
+        }
         LessonEvent::Loaded(Ok(Rc::new((lesson, steps))))
     }
 
@@ -368,6 +373,11 @@ impl Page {
             self.messages.push_back(self.frame_at(time_us));
             self.deliver();
         }
+    }
+
+    pub(super) fn jump_to(&mut self, time_us: u64) {
+        self.messages.push_back(self.frame_at(time_us));
+        self.deliver();
     }
 
     fn frame_at(&self, time_us: u64) -> FromLab {

@@ -3,6 +3,9 @@
 
 /** @typedef {[startMs: number, endMs: number]} Span */
 
+// A wait that never ends heads the list with this time, and the others are still measured.
+const WAIT_MS_MAX = 20_000;
+
 /** @type {Span[]} */
 const compilations = [];
 const { compileStreaming } = WebAssembly;
@@ -77,7 +80,7 @@ async function split(start, end) {
 }
 
 /** @type {(wait: () => Promise<unknown>, start?: number) => Promise<Record<string, number>>} */
-const time = (wait, start = performance.now()) => wait().then(() => split(start, performance.now()));
+const time = (wait, start = performance.now()) => Promise.race([wait(), sleep(WAIT_MS_MAX)]).then(() => split(start, performance.now()));
 
 /** @type {(selector: string) => Promise<void>} */
 async function press(selector) {

@@ -9,7 +9,7 @@ const WAIT_MS_MAX = 20_000;
 /** @type {Span[]} */
 const compilations = [];
 const { compileStreaming } = WebAssembly;
-WebAssembly.compileStreaming = (/** @type {Response} */ response) => {
+WebAssembly.compileStreaming = (/** @type {Response | PromiseLike<Response>} */ response) => {
   const start = performance.now();
   return compileStreaming(response).finally(() => compilations.push([start, performance.now()]));
 };

@@ -30,7 +30,7 @@ fn start() {
     crate::browser::language::install_translations(&crate::browser::boot::get("words"));
     let attached = crate::session::conductor::attached_options();
     let is_attached = attached.is_some();
-    let search = attached.unwrap_or_else(|| crate::app::share::url_query());
+    let search = attached.unwrap_or_else(crate::app::share::url_query);
     let params =
         crate::session::params::Params { is_attached, ..crate::session::params::parse(&search) };
 

@@ -132,6 +132,13 @@ impl LabPage {
             .hide_service_workers()
     }
 
+    /// Like [`LabPage::start`], but in a browser of its own, for [`LabPage::restart_browser`].
+    pub fn start_restartable() -> LabPage {
+        let page = || PageServer::serve(dist_dir());
+        LabPage::launch(page, Motion::Reduced, BoundsChecks::Explicit, Sharing::NoBrowser)
+            .hide_service_workers()
+    }
+
     /// Like [`LabPage::start`], but with the diagram animated, as most visitors see it.
     pub fn start_animated() -> LabPage {
         let dist = dist_dir();
@@ -234,10 +241,21 @@ impl LabPage {
             has_missed_element: Cell::new(None),
             _lock: turn,
         };
+        lab.set_timeouts();
+        lab
+    }
+
+    fn set_timeouts(&self) {
         let timeouts =
             json!({"script": SCRIPT_TIMEOUT.as_millis(), "pageLoad": TIMEOUT.as_millis()});
-        or_fail(lab.webdriver().post("/timeouts", timeouts), "set timeouts");
-        lab
+        or_fail(self.webdriver().post("/timeouts", timeouts), "set timeouts");
+    }
+
+    /// Quits the browser with all its tabs, and starts it again with one blank tab.
+    pub fn restart_browser(&mut self) {
+        self.tab.restart_browser();
+        self.set_timeouts();
+        self.run_in_every_document(HIDE_SERVICE_WORKERS);
     }
 
     pub(crate) fn webdriver(&self) -> &Session {
@@ -271,9 +289,10 @@ impl LabPage {
 
     /// Lets the page download files, into this directory.
     pub fn download_to(&self, dir: &Path) {
-        let context = self.tab.context_id();
-        let behaviour =
-            json!({"behavior": "allow", "downloadPath": dir, "browserContextId": context});
+        let mut behaviour = json!({"behavior": "allow", "downloadPath": dir});
+        if let Some(context) = self.tab.context_id() {
+            behaviour["browserContextId"] = context.clone();
+        }
         self.call_cdp("Browser.setDownloadBehavior", behaviour);
     }
 

@@ -162,9 +162,8 @@ impl Drop for Driver {
 
 /// The capabilities to request: Chromium, with console logging enabled.
 ///
-/// No profile directory is given. The driver creates one, and hangs waiting for a headless shell
-/// that uses a different one.
-pub(crate) fn capabilities(motion: Motion, bounds: BoundsChecks) -> Value {
+/// Without a `data_dir`, the browser's data ends with its session.
+pub(crate) fn capabilities(motion: Motion, bounds: BoundsChecks, data_dir: Option<&Path>) -> Value {
     if let Engine::WebKit { .. } = Engine::selected() {
         return json!({"browserName": "MiniBrowser"});
     }
@@ -196,12 +195,27 @@ pub(crate) fn capabilities(motion: Motion, bounds: BoundsChecks) -> Value {
     if motion == Motion::Reduced {
         args.push("--force-prefers-reduced-motion".into());
     }
+    let mut program = CHROMIUM.program.clone();
+    if let Some(dir) = data_dir {
+        args.push(format!("--user-data-dir={}", dir.display()));
+        program = dir.with_extension("sh");
+        write_launcher(&program);
+    }
     args.push("--window-size=1366,768".into());
     json!({
         "browserName": "chrome",
         "goog:loggingPrefs": {"browser": "ALL"},
-        "goog:chromeOptions": {"binary": CHROMIUM.program, "args": args},
+        "goog:chromeOptions": {"binary": program, "args": args},
     })
+}
+
+/// With a data directory the driver names no first page, and then waits for a tab that the headless
+/// shell never opens. It passes on only options, so a script adds the page.
+fn write_launcher(path: &Path) {
+    let program = CHROMIUM.program.display();
+    let script = format!("#!/bin/sh\nexec '{program}' \"$@\" about:blank\n");
+    std::fs::write(path, script).expect("a writable directory");
+    Command::new("chmod").arg("+x").arg(path).status().expect("an executable script");
 }
 
 #[cfg(test)]

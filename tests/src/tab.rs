@@ -30,13 +30,14 @@ fn idle_browsers() -> MutexGuard<'static, Vec<Arc<Browser>>> {
 pub(crate) struct Browser {
     pub(crate) webdriver: Session,
     motion: Motion,
+    capabilities: Value,
     driver: Driver,
     profile: PathBuf,
     holder: OnceLock<ModuleHolder>,
 }
 
 impl Browser {
-    fn start(motion: Motion, bounds: BoundsChecks) -> Arc<Browser> {
+    fn start(motion: Motion, bounds: BoundsChecks, sharing: Sharing) -> Arc<Browser> {
         static NEXT: AtomicU32 = AtomicU32::new(0);
         let number = NEXT.fetch_add(1, Ordering::Relaxed);
         if number == 0 {
@@ -46,10 +47,13 @@ impl Browser {
         let profile = std::env::temp_dir().join(name);
         fs::create_dir_all(&profile).expect("a directory for the profile");
         let driver = Driver::start(&profile);
-        let web = Session::start(&driver.url(), &capabilities(motion, bounds));
+        let data_dir = (sharing == Sharing::NoBrowser).then(|| profile.join("data"));
+        let capabilities = capabilities(motion, bounds, data_dir.as_deref());
+        let web = Session::start(&driver.url(), &capabilities);
         Arc::new(Browser {
             webdriver: web.expect("a browser session"),
             motion,
+            capabilities,
             driver,
             profile,
             holder: OnceLock::new(),
@@ -90,6 +94,8 @@ pub(crate) enum Sharing {
     /// The renderer process, with the code that it has compiled. The caller clears the tab's origin.
     Renderer,
     Nothing,
+    /// Not even the browser, which keeps its data on disk so that it can be restarted.
+    NoBrowser,
 }
 
 /// The current window of its browser's WebDriver session.
@@ -102,8 +108,9 @@ pub(crate) struct Tab {
 impl Tab {
     /// Benchmarks, which use a visitor's bounds checks, and other engines get their own browser.
     pub(crate) fn open(motion: Motion, bounds: BoundsChecks, sharing: Sharing) -> Tab {
-        if bounds == BoundsChecks::SignalHandler || !is_chromium() {
-            return Tab { browser: Browser::start(motion, bounds), context: None };
+        if bounds == BoundsChecks::SignalHandler || sharing == Sharing::NoBrowser || !is_chromium()
+        {
+            return Tab { browser: Browser::start(motion, bounds, sharing), context: None };
         }
 
         // The last one to be used, so that tests in a row share one even if several are idle.
@@ -111,7 +118,7 @@ impl Tab {
             let mut idle = idle_browsers();
             idle.iter().rposition(|browser| browser.motion == motion).map(|at| idle.remove(at))
         };
-        let browser = reused.unwrap_or_else(|| Browser::start(motion, bounds));
+        let browser = reused.unwrap_or_else(|| Browser::start(motion, bounds, sharing));
         let context = BrowserContext::open(&browser, sharing).expect("a browser context");
         Tab { browser, context: Some(context) }
     }
@@ -128,6 +135,14 @@ impl Tab {
         DevTools::connect(web)
             .and_then(|mut it| it.open_window(context_id, web))
             .expect("a window");
+    }
+
+    /// Ends the browser's processes, and starts new ones on the same data.
+    pub(crate) fn restart_browser(&mut self) {
+        let browser = Arc::get_mut(&mut self.browser).expect("a browser that is not shared");
+        browser.webdriver.quit().expect("the browser quits");
+        let session = Session::start(&browser.driver.url(), &browser.capabilities);
+        browser.webdriver = session.expect("a browser session");
     }
 
     pub(crate) fn context_id(&self) -> Option<&Value> {
@@ -187,7 +202,7 @@ impl BrowserContext {
         let mut devtools = DevTools::connect(web)?;
         let first_window = web.get("/window")?;
         let id = match (sharing, browser.holder.get()) {
-            (Sharing::Nothing, _) => devtools.create_context()?,
+            (Sharing::Nothing | Sharing::NoBrowser, _) => devtools.create_context()?,
             (Sharing::Renderer, Some(holder)) => holder.context_id.clone(),
             (Sharing::Renderer, None) => {
                 let holder = ModuleHolder::open(&mut devtools, web)?;

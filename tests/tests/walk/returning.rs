@@ -77,7 +77,7 @@ impl Walker {
         if way == "other activity" {
             self.begin_visit("?puzzle=first-election");
         } else {
-            self.close_tabs();
+            self.restart_browser();
         }
         for _ in (0..LINKS).filter(|_| way == "links") {
             self.begin_visit(link);

@@ -126,11 +126,15 @@ pub(super) struct Walker {
     has_filled_storage: bool,
 }
 
+fn prepare_tab(lab: &LabPage) {
+    lab.run_in_every_document(&format!("{OBEY_FULL_STORAGE}(window);{EYES}"));
+    lab.download_to(&std::env::temp_dir().join("etcd-lab-walk-downloads"));
+}
+
 impl Walker {
     pub(super) fn new() -> Walker {
-        let lab = LabPage::start();
-        lab.run_in_every_document(&format!("{OBEY_FULL_STORAGE}(window);{EYES}"));
-        lab.download_to(&std::env::temp_dir().join("etcd-lab-walk-downloads"));
+        let lab = LabPage::start_restartable();
+        prepare_tab(&lab);
         Walker {
             tab: Tab { handle: lab.current_tab(), ..Tab::default() },
             lab,
@@ -334,15 +338,17 @@ impl Walker {
         true
     }
 
-    /// Like closing the browser. Each tab first gets room for its work, as the page has asked.
-    pub(super) fn close_tabs(&mut self) {
+    /// Each tab first gets room for its work, as the page has asked.
+    pub(super) fn restart_browser(&mut self) {
         let own = self.tab.handle.clone();
         for handle in self.other_tab.take().map(|it| it.handle).into_iter().chain([own]) {
             self.lab.switch_to_tab(&handle);
             self.lab.await_promise("walk.makeRoom()", vec![]);
-            self.lab.close_tab();
         }
-        self.tab.handle = self.open_tab();
+
+        self.lab.restart_browser();
+        prepare_tab(&self.lab);
+        self.tab.handle = self.lab.current_tab();
         self.resize(self.size);
         self.has_filled_storage = false;
     }
@@ -355,7 +361,7 @@ impl Walker {
 
     fn open_tab(&self) -> Value {
         self.lab.open_tab();
-        self.lab.run_in_every_document(&format!("{OBEY_FULL_STORAGE}(window);{EYES}"));
+        prepare_tab(&self.lab);
         self.lab.current_tab()
     }
 

@@ -26,21 +26,23 @@ async function until(holds) {
   while (!holds()) await sleep(5);
 }
 
-/** Resolves when the address's activity has run a first command. */
+const waitsForPlay = () => find('[data-testid=console-play]')?.checkVisibility();
+
+/** Resolves when the address's activity has run a first command, or has opened paused. */
 async function usable() {
   const isActivity = /(lesson|drill|incident|exam)=/.test(location.search);
   for (; ; await sleep(5)) {
     find('[data-testid=exam-start]:enabled')?.click();
     if (!lab() || (isActivity && (find('[data-testid=exam-start]') || !find('[data-step], [data-drill], [data-incident], [data-exam]')))) continue;
     // Opening an activity can replace the first session, which rejects its calls.
-    if (await lab().ready.then(() => lab().exec('true')).then(() => true, () => false)) return;
+    if (await lab().ready.then(() => Promise.race([lab().exec('true'), until(waitsForPlay)])).then(() => true, () => false)) return;
   }
 }
 
 /** @type {(key: string) => Promise<void>} */
 async function turnSlide(key) {
-  const texts = () => [...document.querySelectorAll('.slide-title, .caption, .slide-output')].map((it) => it.textContent);
-  const shown = () => `${find('[data-slide]')?.dataset.slide} ${texts()} ${location.search} ${lab().state().held}`;
+  const slide = () => find('[data-slide]');
+  const shown = () => `${slide()?.dataset.slide} ${slide()?.textContent} ${location.search} ${lab().state().held}`;
   const before = shown();
   document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
   await until(() => shown() !== before && !find('.setup:not([hidden]), [data-testid=seek-progress]:not([hidden])'));
@@ -56,7 +58,8 @@ async function split(start, end) {
   const conductors = [];
   channel.onmessage = ({ data }) => conductors.push(data);
   channel.postMessage(null);
-  await sleep(100);
+  await Promise.race([until(() => conductors.length > 0), sleep(2000)]);
+  await sleep(50);
   channel.close();
 
   const causes = Array(Math.ceil(end - start)).fill('drawing');

@@ -80,7 +80,7 @@ pub(crate) struct Driver {
 }
 
 impl Driver {
-    /// Starts the driver on an ephemeral port. It creates the browser profile under `dir`.
+    /// Starts the driver on an ephemeral port. The browser's profile and downloads go under `dir`.
     pub(crate) fn start(dir: &Path) -> Driver {
         let program = match Engine::selected() {
             Engine::Chromium => CHROMIUM.driver.clone(),
@@ -89,7 +89,9 @@ impl Driver {
                 return Driver::launch_webkit(&driver).expect("WebKitWebDriver starts");
             }
         };
-        let started = Driver::launch(Command::new(&program).arg("--port=0").env("TMPDIR", dir));
+        let started = Driver::launch(
+            Command::new(&program).arg("--port=0").env("TMPDIR", dir).current_dir(dir),
+        );
         started.unwrap_or_else(|why| {
             panic!("cannot start {} (cargo xtask test installs it): {why}", program.display())
         })

@@ -23,6 +23,8 @@ export interface Report {
   files: Files;
   /** `kind` is the URL parameter that opens the item. */
   items: { kind: string; id: string; title: string }[];
+  /** Their ids, if the course was compiled on top of the built-in one. */
+  builtInDrills: string[];
   steps: Step[];
   problems: Problem[];
   /** The standards of the built-in course that are missed. They stop no lesson. */
@@ -66,6 +68,7 @@ export interface PageApi {
 export interface CompilerOutput {
   file(name: string, bytes: Uint8Array): void;
   item(kind: string, id: string, title: string): void;
+  built_in_drill(id: string): void;
   step(lesson: string, id: string, file: string, line: number, solution: string, settleS: number): void;
   warning(file: string, line: number, text: string): void;
   unread(file: string, reason: string): void;

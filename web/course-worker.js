@@ -36,7 +36,7 @@ async function run({ source, module, builtIn, limits }) {
   const compiler = new wasm.Compiler();
   for (const [path, text] of builtIn) compiler.add_built_in(path, text);
   /** @type {Report} */
-  const report = { sources: new Map(), files: new Map(), items: [], steps: [], problems: [], warnings: [], unread: [], puzzles: [], missing: '' };
+  const report = { sources: new Map(), files: new Map(), items: [], builtInDrills: [], steps: [], problems: [], warnings: [], unread: [], puzzles: [], missing: '' };
   const add = (/** @type {string} */ path, /** @type {Uint8Array | null} */ bytes) => {
     if (!bytes) return;
     compiler.add(path, bytes);
@@ -77,6 +77,7 @@ async function run({ source, module, builtIn, limits }) {
   const etcdlabOutput = {
     file: (name, bytes) => report.files.set(name, bytes.slice()),
     item: (kind, id, title) => report.items.push({ kind, id, title }),
+    built_in_drill: (id) => report.builtInDrills.push(id),
     step: (lesson, id, file, line, solution, settleS) => report.steps.push({ lesson, id, file, line, solution, settleS }),
     unread: (file, text) => report.unread.push({ file, text }),
     puzzle: (file, compiled) => report.puzzles.push({ file, compiled }),

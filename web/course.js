@@ -77,12 +77,10 @@ async function loadLink() {
   // The page's links repeat this very fragment, because its header names the course's storage.
   const report = { ...(await compile({ fragment, indexes })), fragment };
 
-  // The report lists no drills. The built-in ones' file has each id after its length.
   const names = report.items.map(({ kind, id }) => itemName(kind, id));
-  const builtInDrills = new TextDecoder('latin1').decode(drills);
   const isLinked = (/** @type {string} */ name) => {
     const drill = name.match(/^drill\.(.*)/)?.[1];
-    return drill ? !builtInDrills.includes(String.fromCharCode(drill.length) + drill) : names.includes(name);
+    return drill ? !report.builtInDrills.includes(drill) : names.includes(name);
   };
   const share = (/** @type {Store} */ own, /** @type {Store} */ lab) => shareBuiltIn(own, lab, isLinked);
   return { report, share, origin: say('This link adds lessons that are not part of etcd-lab.') };

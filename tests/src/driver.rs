@@ -227,14 +227,12 @@ mod tests {
 
     /// Launches a fake driver whose first `failures` starts fail with `words`, and returns its URL.
     fn launch_after_failures(failures: usize, words: &str) -> Result<String, String> {
-        let starts = std::env::temp_dir().join(format!("etcd-lab-starts-{}", std::process::id()));
-        std::fs::write(&starts, "").unwrap();
+        let starts = tempfile::NamedTempFile::new().unwrap().into_temp_path();
         let script = format!(
             "echo >> \"$0\"; [ $(wc -l < \"$0\") -gt {failures} ] || {{ echo '{words}'; exit 1; }}
              echo 'ChromeDriver was started successfully on port 4444.'"
         );
         let driver = Driver::launch(Command::new("sh").args(["-c", &script]).arg(&starts));
-        std::fs::remove_file(starts).unwrap();
         driver.map(|driver| driver.url())
     }
 

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 /// A copy of a directory without some of its files, deleted on drop.
 pub struct IncompleteCopy {
     pub dir: PathBuf,
+    _temporary: tempfile::TempDir,
     from: PathBuf,
     /// Names of the missing files.
     pub missing_names: Vec<String>,
@@ -17,9 +18,8 @@ impl IncompleteCopy {
     /// # Panics
     /// If the directory cannot be copied.
     pub fn without_prefix(from: &Path, start: &str) -> IncompleteCopy {
-        let copy = format!("etcd-lab-without-{start}{}", std::process::id());
-        let dir = std::env::temp_dir().join(copy);
-        let _ = fs::remove_dir_all(&dir);
+        let temporary = tempfile::tempdir().expect("a temporary directory");
+        let dir = temporary.path().to_owned();
         copy_all(from, &dir);
         let missing_names = fs::read_dir(&dir).expect("a folder").filter_map(|entry| {
             let name = entry.expect("an entry").file_name().into_string().ok()?;
@@ -29,7 +29,7 @@ impl IncompleteCopy {
         for name in &missing_names {
             fs::remove_file(dir.join(name)).expect("a file of ours");
         }
-        IncompleteCopy { dir, from: from.to_owned(), missing_names }
+        IncompleteCopy { dir, _temporary: temporary, from: from.to_owned(), missing_names }
     }
 
     /// Restores the missing files.
@@ -40,12 +40,6 @@ impl IncompleteCopy {
         for name in &self.missing_names {
             fs::copy(self.from.join(name), self.dir.join(name)).expect("a copy");
         }
-    }
-}
-
-impl Drop for IncompleteCopy {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.dir);
     }
 }
 

@@ -16,21 +16,17 @@ pub fn command() -> Command {
 /// A directory that `etcd-lab export` wrote. Dropping this value removes it.
 pub struct ExportedSite {
     pub dir: PathBuf,
+    _temporary: tempfile::TempDir,
 }
 
 /// Exports the built page. Paths in the options are relative to `cwd`.
 pub fn export<'o>(cwd: &Path, options: impl Iterator<Item = &'o str>) -> ExportedSite {
-    let dir = std::env::temp_dir().join(format!("etcd-lab-exported-{}", std::process::id()));
+    let temporary = tempfile::tempdir().expect("a temporary directory");
+    let dir = temporary.path().to_owned();
     let page = std::path::absolute(dist_dir()).expect("a working directory");
     let mut export = command();
     export.arg("export").arg(&dir).arg("--page").arg(page).args(options).current_dir(cwd);
     let output = export.output().expect("it starts");
     assert!(output.status.success(), "{output:?}");
-    ExportedSite { dir }
-}
-
-impl Drop for ExportedSite {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_dir_all(&self.dir);
-    }
+    ExportedSite { dir, _temporary: temporary }
 }

@@ -7,12 +7,11 @@
 
 use std::fs;
 use std::net::TcpStream;
-use std::path::PathBuf;
-use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, Once, OnceLock, PoisonError};
 
 use serde_json::{Value, json};
 use site::Server;
+use tempfile::TempDir;
 use tungstenite::WebSocket;
 
 use crate::browser::dist_dir;
@@ -32,22 +31,19 @@ pub(crate) struct Browser {
     motion: Motion,
     capabilities: Value,
     driver: Driver,
-    profile: PathBuf,
+    _profile: TempDir,
     holder: OnceLock<ModuleHolder>,
 }
 
 impl Browser {
     fn start(motion: Motion, bounds: BoundsChecks, sharing: Sharing) -> Arc<Browser> {
-        static NEXT: AtomicU32 = AtomicU32::new(0);
-        let number = NEXT.fetch_add(1, Ordering::Relaxed);
-        if number == 0 {
-            close_idle_at_exit();
-        }
-        let name = format!("etcd-lab-profile-{}-{number}", std::process::id());
-        let profile = std::env::temp_dir().join(name);
-        fs::create_dir_all(&profile).expect("a directory for the profile");
-        let driver = Driver::start(&profile);
-        let data_dir = (sharing == Sharing::NoBrowser).then(|| profile.join("data"));
+        static REGISTER: Once = Once::new();
+        REGISTER.call_once(close_idle_at_exit);
+
+        let profile =
+            TempDir::with_prefix("etcd-lab-profile-").expect("a directory for the profile");
+        let driver = Driver::start(profile.path());
+        let data_dir = (sharing == Sharing::NoBrowser).then(|| profile.path().join("data"));
         let capabilities = capabilities(motion, bounds, data_dir.as_deref());
         let web = Session::start(&driver.url(), &capabilities);
         Arc::new(Browser {
@@ -55,7 +51,7 @@ impl Browser {
             motion,
             capabilities,
             driver,
-            profile,
+            _profile: profile,
             holder: OnceLock::new(),
         })
     }
@@ -72,7 +68,6 @@ impl Drop for Browser {
         if let (Err(_), Some(pid)) = (self.webdriver.quit(), self.process_id()) {
             self.driver.kill_browser(pid);
         }
-        let _ = fs::remove_dir_all(&self.profile);
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-pub(crate) fn scenes() -> Vec<frame::Scene> {
+pub(crate) fn scenes() -> Vec<lesson_data::Scene> {
     compiled_scenes().into_iter().map(|scene| scene.scene).collect()
 }
 

@@ -1,11 +1,11 @@
 //! Plays Raft's classic demonstrations on real members, and checks each conclusion against them.
 
+use board::whiteboard::{Classic, Question};
+use board::{Board, BoardMember};
+use draw::classics;
 use draw::log::{Content, LogGrid, Mark, NextIndex};
-use draw::{Language, classics};
-use frame::Role;
-use frame::board::whiteboard::{Classic, Question};
-use frame::board::{Board, BoardMember};
 use lab::manual::Game;
+use primitives::{Language, Role};
 
 use crate::explanation_pictures::draw_step;
 use crate::story::{LANGUAGES, find_overlaps, find_overlaps_in};
@@ -44,7 +44,7 @@ fn grid(scene: Classic, board: &Board) -> LogGrid {
 fn each_scene_ends_as_its_conclusion_says() {
     for scene in Classic::ALL {
         let boards = play(scene);
-        assert_eq!(classics::headlines(scene).len(), boards.len(), "{scene:?}");
+        assert_eq!(scene.headlines().len(), boards.len(), "{scene:?}");
         let last = boards.last().expect("a position");
         let logs = Vec::from_iter(last.members.iter().map(terms));
         let commits = Vec::from_iter(last.members.iter().map(|it| it.commit));

@@ -6,7 +6,7 @@
 //! conform` runs the same code on any other recordings.
 
 use etcd_lab_tests::recordings::{known_differences, recordings, root_dir};
-use lab::{CaseOutcome, known_difference, run_case};
+use prover::recordings::{CaseOutcome, known_difference, run_case};
 
 /// Asserts that each recording in a directory passes under `profile`, except that known differences
 /// must fail.

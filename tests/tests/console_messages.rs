@@ -4,7 +4,8 @@
 
 use etcd_lab_tests::browser::{Key, LabPage};
 use etcd_lab_tests::user::{console_blocks, wait_for_leader};
-use frame::{Candidate, Completion, FromLab, ToLab};
+use frame::{FromLab, ToLab};
+use host_query::{Candidate, Completion};
 use serde_json::json;
 
 const INPUT: &str = "[data-testid=console-input]";
@@ -27,7 +28,7 @@ fn open_intercepted(lab: &LabPage) {
 
 /// Delivers a message to the page as if from its worker.
 fn deliver_message(lab: &LabPage, message: &FromLab) {
-    let bytes = json!(frame::encode(message));
+    let bytes = json!(primitives::encode(message));
     lab.eval(&format!(
         "etcdlabBoot.conductor.dispatchEvent(
              new MessageEvent('message', {{data: new Uint8Array({bytes}).buffer}}))"
@@ -37,7 +38,7 @@ fn deliver_message(lab: &LabPage, message: &FromLab) {
 /// The newest message that the page sent, ignoring requests for frames and alarms.
 fn last_sent_message(lab: &LabPage) -> ToLab {
     let sent: Vec<Vec<u8>> = serde_json::from_value(lab.eval("return sent")).expect("bytes");
-    let messages = sent.iter().rev().map(|bytes| frame::decode(bytes).expect("a message"));
+    let messages = sent.iter().rev().map(|bytes| primitives::decode(bytes).expect("a message"));
     let mut inputs = messages
         .filter(|message| !matches!(message, ToLab::WantFrame { .. } | ToLab::KeyQuery { .. }));
     inputs.next().expect("the page sent something")
@@ -94,7 +95,7 @@ fn continuation_lines_and_stdin_appear_in_their_command_block(lab: &LabPage) {
     let secret = exec(lab, "hello");
     deliver_message(lab, &FromLab::HiddenLine { call: secret, line: "hello".into() });
     deliver_message(lab, &FromLab::Taken { call: secret, by: password });
-    let tip = frame::Sentence::from("A second time, please.").into();
+    let tip = primitives::Sentence::from("A second time, please.").into();
     deliver_message(lab, &FromLab::Hint { call: password, tip });
     deliver_message(lab, &done_message(password, 1));
     lab.wait_until("a hint", || lab.find("[data-testid=teacher]:not([hidden])").count() == 1);

@@ -1,7 +1,6 @@
 //! Browser tests of a teacher's own lessons: the preview, `?course=`, and the rules for untrusted ones.
 
 use etcd_lab_tests::locator::testid;
-use std::io::{Cursor, Write};
 
 use etcd_lab_tests::browser::{LabPage, dist_dir};
 use etcd_lab_tests::mock_host::MockHost;
@@ -28,13 +27,9 @@ fn course(paragraph: &str) -> Files {
 }
 
 fn archive(files: &[(&str, String)]) -> Vec<u8> {
-    let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
-    for (path, text) in files {
-        zip.start_file(format!("My lessons/{path}"), zip::write::SimpleFileOptions::default())
-            .expect(path);
-        zip.write_all(text.as_bytes()).expect(path);
-    }
-    zip.finish().expect("an archive").into_inner()
+    let paths = Vec::from_iter(files.iter().map(|(path, _)| format!("My lessons/{path}")));
+    let files = paths.iter().zip(files);
+    zip_files::write(files.map(|(path, it)| (&path[..], it.1.as_bytes(), zip_files::FILE_MODE)))
 }
 
 /// Another origin, with the course as `lessons/` and as `lessons.zip`.

@@ -244,11 +244,11 @@ fn the_parent_drives_the_documented_frame_and_other_windows_cannot() {
         assert!(types.contains(&format!("    {field}: ")), "{field} is not declared");
     }
 
-    let dir = std::env::temp_dir().join(format!("etcd-lab-embedding-{}", std::process::id()));
+    let temporary = tempfile::tempdir().expect("a temporary directory");
+    let dir = temporary.path().to_owned();
     page.download_to(&dir);
     call("lab.exec('echo saved > a.txt; lab download a.txt')").unwrap();
     page.wait_until("the download", || dir.join("a.txt").exists());
-    std::fs::remove_dir_all(dir).unwrap();
     page.enter_frame(0);
     assert_eq!(page.eval("return document.featurePolicy.allowsFeature('clipboard-write')"), true);
 }

@@ -1,9 +1,9 @@
 //! Checks the pictures of explanations, for several cluster sizes, panes and languages.
 
-use draw::{Drawing, Entity, Language, Replay, Shape, View};
-use frame::MessageKind;
+use draw::{Drawing, Entity, Replay, Shape, View};
 use lab::{InProcess, Lab, SessionOptions};
-use why::Question;
+use primitives::{Language, MessageKind};
+use why_data::Question;
 
 use crate::story::{LANGUAGES, find_overlaps_in};
 
@@ -132,7 +132,7 @@ fn a_sole_voter_is_not_yet_the_leader_when_its_timer_runs_out() {
     let replay = explain(1, "true", &Question::Leader);
     for at in 0..replay.step_count() {
         let text = replay.caption(at, &Language::ENGLISH).title;
-        let is_leader = replay.picture(at, 1.0).0.members[0].role == frame::Role::Leader;
+        let is_leader = replay.picture(at, 1.0).0.members[0].role == primitives::Role::Leader;
         assert!(!(is_leader && text.starts_with("The timer")), "{text}");
         assert!(is_leader || !text.contains("won term"), "{text}");
     }

@@ -4,16 +4,17 @@
 use std::fmt::Write;
 
 use draw::Caption;
-use draw::Language;
 use draw::inside::{
     Focus, Maintenance, Part, Picture, Report, Shrinkage, Step, Subject, Tone, query, subjects,
 };
 use expect_test::expect_file;
-use frame::session::{RecordedInput, SessionInput, SessionLog};
-use frame::{Action, ProcessAction, SessionOptions};
 use lab::{InProcess, Lab, LabEvent};
+use primitives::Language;
+use session_input::{
+    Action, ProcessAction, RecordedInput, SessionInput, SessionLog, SessionOptions,
+};
 use test_support::XorShift64;
-use why::Effect;
+use why_data::Effect;
 
 const ENGLISH: &Language = &Language::ENGLISH;
 const NAMES: [&str; 3] = ["m1", "m2", "m3"];
@@ -35,7 +36,7 @@ fn options(members: u32) -> SessionOptions {
 }
 
 fn read(run: &mut InProcess, name: &str) -> Report {
-    frame::decode(&run.inside(&query(name))).expect("a report")
+    primitives::decode(&run.inside(&query(name))).expect("a report")
 }
 
 fn picture(report: &Report) -> Picture {
@@ -252,7 +253,7 @@ fn follow(run: &mut InProcess, name: &str) -> (Subject, Vec<Step>, Vec<Report>) 
     let query = subject.query(&read(run, name));
     let log = run.lab().log();
     let visit =
-        |time_us| frame::decode(&replay_to(&log, time_us).inside(&query)).expect("a report");
+        |time_us| primitives::decode(&replay_to(&log, time_us).inside(&query)).expect("a report");
     let reports: Vec<Report> = subject.moments(run.lab().now()).into_iter().map(visit).collect();
     let steps = subject.steps(&reports, ENGLISH);
     (subject, steps, reports)

@@ -1,8 +1,8 @@
 //! `lab timeout`, `lab drop`, `lab latency` and `lab zone` in a running cluster.
 
-use frame::session::SessionInput;
-use frame::{MessageKind, Role};
 use lab::{InProcess, Lab, SessionOptions};
+use primitives::{MessageKind, Role};
+use session_input::SessionInput;
 
 fn start(seed: u64, members: u32, profile: &str) -> InProcess {
     let options =
@@ -17,11 +17,9 @@ fn exec(run: &mut InProcess, line: &str) -> (i32, String) {
 }
 
 /// Plays a command as a click does, and lets time run.
-fn click(run: &mut InProcess, line: &str, run_ms: u64) -> frame::Frame {
+fn click(run: &mut InProcess, line: &str, run_ms: u64) -> world_view::Frame {
     run.lab_mut()
-        .apply_recorded(SessionInput::Intervention(
-            frame::board::Command::parse_line(line).expect(line),
-        ))
+        .apply_recorded(SessionInput::Intervention(board::Command::parse_line(line).expect(line)))
         .expect(line);
     run.run_until(run.lab().now() + run_ms * 1000);
     run.lab().frame(&run.statuses(), 0)

@@ -1,10 +1,10 @@
 //! Why? begins with the Kubernetes headline at every moment, and blames the line that broke the cluster.
 
-use draw::Language;
 use draw::kubernetes::{Model, Reports};
-use frame::kubernetes::KubeQuery;
 use lab::{InProcess, Lab};
-use why::{Explanation, Question};
+use primitives::Language;
+use why_data::{Explanation, Question};
+use world_view::kubernetes::KubeQuery;
 
 const SECOND_US: u64 = 1_000_000;
 
@@ -19,13 +19,15 @@ fn wait_for(run: &mut InProcess, expected: &str) -> Explanation {
     for _ in 0..40 {
         run.run_until(run.lab().now() + 3 * SECOND_US);
         let lab = run.lab();
-        let replies = lab.ask_kubernetes(&frame::encode(&KubeQuery::ControlPlane));
+        let replies = lab.ask_kubernetes(&primitives::encode(&KubeQuery::ControlPlane));
         let reports = Reports::decode(&replies).expect("all machines reply");
         let frame = lab.frame(&run.statuses(), 0);
         let headline = Model::new(&reports, &frame, Language::ENGLISH).headline.text;
-        let facts = lab.ask_timeline(&frame::encode(&timeline::Query::Diagnosis));
-        let answer =
-            diagnosis::explain(&frame::decode(&facts).expect("facts"), &Question::ControlPlane);
+        let facts = lab.ask_timeline(&primitives::encode(&timeline::Query::Diagnosis));
+        let answer = diagnosis::explain(
+            &primitives::decode(&facts).expect("facts"),
+            &Question::ControlPlane,
+        );
 
         assert_eq!(answer.summary[0].to_string(), headline);
         if headline.starts_with(expected) {

@@ -8,7 +8,7 @@ use etcd_lab_tests::user::{
     console_blocks, enter_line, enter_ok, focus_console, member_selector, tab_to, wait_for_leader,
     wait_for_status,
 };
-use frame::{CTRL_C, CTRL_D, Lesson};
+use lesson_data::{CTRL_C, CTRL_D, Lesson};
 use serde_json::{Value, json};
 use test_support::sample;
 

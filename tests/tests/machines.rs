@@ -163,7 +163,7 @@ fn certificates_made_by_hand_secure_a_cluster_of_three() {
     let lab = LabPage::start();
     lab.open("?scene=scratch");
     lab.wait_until("the machines", || lab.id("machine").count() == 4);
-    let notes = include_str!("../../crates/lab/lab/tests/course_notes/secure.trycmd");
+    let notes = include_str!("course_notes/secure.trycmd");
     let mut list = String::new();
     for command in transcript_commands(notes, "ssh controller-0 sh members.sh") {
         if !command.contains('\n') {

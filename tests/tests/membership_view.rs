@@ -1,14 +1,15 @@
 //! Compares the page's statements about membership with simulated clusters: each forecast with the
 //! outcome of its command, and "survives N failures" with the effect of N and N + 1 failures.
 
-use draw::Language;
 use draw::members::{
     Card, Change, EntryCopy, Forecast, Membership, Outcome, Progress, memberships, settling_s,
     without_removed,
 };
 use draw::offered::Origin;
-use frame::{Frame, SessionOptions, Status};
 use lab::{InProcess, Lab};
+use primitives::{Language, Status};
+use session_input::SessionOptions;
+use world_view::Frame;
 
 use crate::built_in_scene;
 use crate::offered_commands::{enter, run_offered};

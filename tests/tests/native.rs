@@ -1,5 +1,6 @@
 //! The test binary of the fast tests. Each test file is a module.
 
+mod services;
 mod v2_expectations;
 mod v3_expectations;
 

@@ -1,11 +1,11 @@
 //! A view's command has the same effect in every state in which a user can leave the terminal.
 
-use draw::Language;
 use draw::members::{etcdctl_for, memberships};
 use draw::offered::{Origin, Terminals};
-use frame::Frame;
-use frame::command_line::put_edited_value;
+use host_query::command_line::put_edited_value;
 use lab::{InProcess, Lab, SessionOptions};
+use primitives::Language;
+use world_view::Frame;
 
 use crate::built_in_scene;
 

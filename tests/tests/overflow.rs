@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use etcd_lab_tests::browser::{LabPage, in_parallel};
-use frame::Lesson;
+use lesson_data::Lesson;
 use serde_json::json;
 use test_support::sampler;
 

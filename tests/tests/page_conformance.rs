@@ -14,7 +14,8 @@ use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::recordings::{known_differences, recordings};
 use etcd_lab_tests::user::{ConsoleBlock, console_blocks};
 use host::transcript::{self, Case};
-use lab::{CasePlan, SessionOptions, known_difference};
+use lab::SessionOptions;
+use prover::recordings::{CasePlan, known_difference};
 use serde_json::json;
 use test_support::{daily_shares, sample};
 

@@ -1,7 +1,7 @@
 //! Pastes commands from course notes and from the cheat sheet on the first screen, and clicks the
 //! first button of each tip. Two clicks must lead to the result, or to the reason why there is none.
 
-use frame::{Offer, OtherCluster, Tip};
+use host_query::{Offer, OtherCluster, Tip};
 use lab::{InProcess, Lab, LabEvent, SessionOptions};
 
 const CLICKS_MAX: usize = 2;

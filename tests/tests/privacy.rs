@@ -5,14 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use frame::SplitMix64;
-use frame::command_line::put_edited_value;
-use frame::editor::{Event, Reply, Request, WriteMode};
+use host_query::command_line::put_edited_value;
 use lab::{InProcess, Lab, LabEvent, SessionInput, SessionLog, SessionOptions};
+use primitives::SplitMix64;
 use session_format::demonstration::Draft;
 use session_format::file::{self, UploadPolicy};
 use session_format::stand_ins::{PlainSight, Replacements, Salt, stand_ins};
 use session_format::{Branch, Session, link, script};
+use session_input::editor::{Event, Reply, Request, WriteMode};
 
 const SALT: Salt = Salt(7);
 const STEP_US: u64 = 400_000;

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use draw::linearizability_drill::{find_moments, generate};
+use drills::linearizability::{find_moments, generate};
 use etcd_lab_tests::browser::{Key, LabPage};
 use etcd_lab_tests::user;
 use test_support::sample;

@@ -36,7 +36,7 @@ fn a_full_write_log_follows_the_newest_command_on_a_slow_cpu_until_scrolled_up()
         lab.wait_until("a pod runs", || last_writer(&lab, &pods).starts_with("kubelet"));
     };
     lab.wait_until("as many writes as are kept", || {
-        lab.find(row_selector("")).count() == frame::kubernetes::WRITES_MAX
+        lab.find(row_selector("")).count() == world_view::kubernetes::WRITES_MAX
     });
     // With a throttled CPU, the browser lays out new rows before the page has scrolled to them.
     lab.call_cdp("Emulation.setCPUThrottlingRate", json!({"rate": 4}));

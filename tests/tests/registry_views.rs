@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use draw::Language;
 use draw::registry::causes::{Command, group_writes};
 use draw::registry::closeup::{Closeup, Tone, closeups};
 use draw::registry::follow::{Chain, chains, owners};
@@ -10,10 +9,11 @@ use draw::registry::index::{Entry, KeyIndex};
 use draw::registry::squares::{Drawing, Emphasis, Squares};
 use draw::registry::writes::merge_views;
 use expect_test::expect;
-use frame::kubernetes::{KubeQuery, KubeReply, WriteView};
-use frame::{KeyQuery, KeyQueryRange};
 use lab::{InProcess, Lab};
+use primitives::Language;
+use store_report::{KeyQuery, KeyQueryRange};
 use test_support::XorShift64;
+use world_view::kubernetes::{KubeQuery, KubeReply, WriteView};
 
 use crate::built_in_scene;
 use crate::story::{LANGUAGES, find_overlaps};
@@ -34,7 +34,7 @@ impl Session {
 
     fn with_seed(seed: u64) -> Session {
         let scene = built_in_scene("kubeadm");
-        let options = frame::SessionOptions { seed, ..scene.options.clone() };
+        let options = session_input::SessionOptions { seed, ..scene.options.clone() };
         let run = InProcess::new(Lab::try_new(options).expect("good options"));
         let mut session = Session { run, commands: Vec::new() };
         session.exec(&scene.script, 5);
@@ -67,8 +67,8 @@ impl Session {
     }
 
     fn writes(&self) -> Vec<WriteView> {
-        let replies = self.run.lab().ask_kubernetes(&frame::encode(&KubeQuery::Server));
-        let view = |reply: &Vec<u8>| match frame::decode(reply) {
+        let replies = self.run.lab().ask_kubernetes(&primitives::encode(&KubeQuery::Server));
+        let view = |reply: &Vec<u8>| match primitives::decode(reply) {
             Ok(KubeReply::Server(view)) => Some(view),
             _ => None,
         };
@@ -98,14 +98,16 @@ impl Session {
         let range = KeyQueryRange { keys_only: false, ..KeyQueryRange::prefix(b"/registry/", 0) };
         let query = KeyQuery { ranges: vec![range], revision, ..KeyQuery::default() };
         let pairs = self.run.look(&query).expect("etcd runs").ranges.remove(0).pairs;
-        let object = |pair: &frame::PairView| {
+        let object = |pair: &store_report::PairView| {
             let key = String::from_utf8_lossy(&pair.key).into_owned();
             let is_own = key.contains("/default/") || key.contains("/ipaddresses/");
             (is_own && !key.contains("/events/")).then_some(())?;
-            let query = frame::encode(&KubeQuery::Decode { value: pair.value.clone() });
-            self.run.lab().ask_kubernetes(&query).iter().find_map(|it| match frame::decode(it) {
-                Ok(KubeReply::Value(decoded)) => Some((key.clone(), decoded.yaml)),
-                _ => None,
+            let query = primitives::encode(&KubeQuery::Decode { value: pair.value.clone() });
+            self.run.lab().ask_kubernetes(&query).iter().find_map(|it| {
+                match primitives::decode(it) {
+                    Ok(KubeReply::Value(decoded)) => Some((key.clone(), decoded.yaml)),
+                    _ => None,
+                }
             })
         };
         (pairs.len(), pairs.iter().filter_map(object).collect())

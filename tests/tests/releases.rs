@@ -3,7 +3,7 @@
 use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::storage::STORE;
 use etcd_lab_tests::user::enter_ok;
-use frame::{DEFAULT_PROFILE, PROFILES};
+use session_input::{DEFAULT_PROFILE, PROFILES};
 
 #[test]
 fn a_visitor_gets_the_newest_release_until_they_choose_another() {

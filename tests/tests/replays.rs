@@ -1,10 +1,11 @@
 //! The replays that follow a command: their steps, and their agreement with the messages that were
 //! really sent.
 
-use draw::{Language, Replay, Shape, headline};
+use draw::{Replay, Shape, headline};
 use expect_test::expect;
-use frame::{Frame, MessageKind};
 use lab::{InProcess, Lab, SessionOptions};
+use primitives::{Language, MessageKind};
+use world_view::Frame;
 
 use crate::explanation_pictures::draw_step;
 

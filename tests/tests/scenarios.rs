@@ -2,8 +2,8 @@
 //! Kubernetes, and `cargo xtask soak page` solves all of them.
 
 use etcd_lab_tests::browser::LabPage;
-use frame::Lesson;
 use lesson::Course;
+use lesson_data::Lesson;
 use serde_json::json;
 use test_support::{sample, sampling_step};
 

@@ -9,7 +9,7 @@ use test_support::sample;
 /// The virtual time at which runs are compared. Every scene's script has finished long before.
 const UNTIL_MS: u64 = 60_000;
 
-fn native_hash(scene: &frame::Scene) -> String {
+fn native_hash(scene: &lesson_data::Scene) -> String {
     let mut run = InProcess::new(lab::Lab::try_new(scene.options.clone()).expect("a session"));
     run.run_to_first_leader(60_000_000).expect("a leader");
     let opening = scene.opening().expect("something has happened");

@@ -6,9 +6,10 @@ use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
 
+use fault_sim::{SimOptions, SimReport, simulate};
 use lab::{
     Action, Frame, InProcess, InjectedBug, Lab, LabEvent, MemberBug, ProcessAction, SessionOptions,
-    SimOptions, SimReport, WorldOptions, simulate,
+    WorldOptions,
 };
 use test_support::{daily_shares, sample};
 

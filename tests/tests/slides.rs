@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
+use board::whiteboard::Classic;
 use etcd_lab_tests::browser::{Key, LabPage};
 use etcd_lab_tests::user::wait_for_leader;
-use frame::board::whiteboard::Classic;
 use serde_json::{Value, json};
 use test_support::sample;
 

@@ -4,11 +4,16 @@
 mod built_in_scenes;
 mod classics;
 mod conformance;
+mod course_notes;
+mod drill_cases;
 mod error_recipes;
 mod explanation_pictures;
 mod inside_view;
 mod interventions;
+mod joining;
+mod kubernetes_faults;
 mod kubernetes_headline;
+mod kubernetes_transcripts;
 mod membership_view;
 mod offered_commands;
 mod pasted_commands;
@@ -28,17 +33,17 @@ mod worker_texts;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-fn built_in_scene(name: &str) -> frame::Scene {
+fn built_in_scene(name: &str) -> lesson_data::Scene {
     let mut all = built_in_scenes::scenes().into_iter();
     all.find(|scene| scene.name == name).expect("a scene of that name")
 }
 
 fn facts(run: &lab::InProcess, since_us: u64) -> why::Facts {
-    let query = frame::encode(&timeline::Query::Facts { since_us });
-    frame::decode(&run.lab().ask_timeline(&query)).expect("facts")
+    let query = primitives::encode(&timeline::Query::Facts { since_us });
+    primitives::decode(&run.lab().ask_timeline(&query)).expect("facts")
 }
 
 fn membership_report(run: &lab::InProcess) -> draw::members::Report {
-    let query = frame::encode(&timeline::Query::Membership);
-    frame::decode(&run.lab().ask_timeline(&query)).expect("a report")
+    let query = primitives::encode(&timeline::Query::Membership);
+    primitives::decode(&run.lab().ask_timeline(&query)).expect("a report")
 }

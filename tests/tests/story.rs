@@ -2,16 +2,18 @@
 
 use std::iter::repeat;
 
-use draw::story::{
-    KUBERNETES_SCENE, KeyChanges, Moment, Place, Request, STORIES, Scene, Subject, describe, draw,
-    key_query, with_console,
-};
-use draw::{Item, Language, Shape};
+use draw::story::{KeyChanges, Moment, Request, describe, draw};
+use draw::{Item, Shape};
 use expect_test::expect;
-use frame::session::DIRECT_HOST;
-use frame::{Frame, MessageKind, PairView};
 use lab::{InProcess, Lab};
+use lesson_data::story::{
+    KUBERNETES_SCENE, Place, STORIES, Scene, Subject, key_query, with_console,
+};
+use primitives::{Language, MessageKind};
+use session_input::DIRECT_HOST;
+use store_report::PairView;
 use why::Facts;
+use world_view::Frame;
 
 use crate::built_in_scene;
 

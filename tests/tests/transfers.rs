@@ -1,9 +1,8 @@
 //! Tests uploads and `lab download` in whole sessions, without a browser.
 
 use bytes::Bytes;
-use frame::MachineOptions;
-use frame::session::SessionInput;
 use lab::{Applied, InProcess, Lab, LabEvent, SessionOptions};
+use session_input::{MachineOptions, SessionInput};
 
 const MINUTE_US: u64 = 60_000_000;
 
@@ -130,7 +129,7 @@ fn a_replaced_file_is_kept_and_a_failed_upload_changes_nothing() {
     assert_eq!(terminal.upload("f", b"3").1, "client:/root/d/f already has this content\n");
     terminal.run_ok("truncate -s 63M /tmp/ballast");
     for name in ["f", "new"] {
-        terminal.assert_refused(name, &vec![0; 2 << 20], "No space left on device");
+        terminal.assert_refused(name, &vec![0; 2 << 20], "No space left on device: the lab's limit on the size of all files on a machine (64 MiB) was reached");
     }
     let left_out = terminal.submit_input(SessionInput::Upload {
         host: "client".into(),

@@ -6,11 +6,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use draw::log::{Content, EntryState, LogGrid};
-use draw::{Drawing, Language, Replay, Shape};
-use frame::{Frame, MemberView, Role, Status};
+use draw::{Drawing, Replay, Shape};
 use lab::{InProcess, Lab, SessionOptions};
+use primitives::{Language, Role, Status};
 use timeline::facts::FaultKind;
-use why::Question;
+use why_data::Question;
+use world_view::{Frame, MemberView};
 
 use crate::explanation_pictures::draw_step;
 use crate::true_steps::check_steps;

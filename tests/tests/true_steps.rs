@@ -3,9 +3,11 @@
 //! The change that a sentence states must happen between the previous step's picture and its own. So a
 //! picture cannot show the change of a later step either. The highlight must be on the sentence's subject.
 
-use draw::{Drawing, Entity, Language, Replay};
-use frame::{Frame, MemberView, Role, Status};
-use why::{Explanation, Sentence};
+use draw::{Drawing, Entity, Replay};
+use primitives::{Language, Role, Status};
+use why::Sentence;
+use why_data::Explanation;
+use world_view::{Frame, MemberView};
 
 use crate::explanation_pictures::draw_step;
 

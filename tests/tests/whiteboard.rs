@@ -1,7 +1,7 @@
 //! Browser tests of the whiteboard, its questions and the compact board.
 
+use board::whiteboard::{Answers, Question};
 use etcd_lab_tests::browser::{Key, LabPage};
-use frame::board::whiteboard::{Answers, Question};
 use serde_json::json;
 
 use crate::gallery::find_overflows;
@@ -224,7 +224,7 @@ fn the_drill_gets_harder_and_counts_as_done() {
         let (_, right) = draw::whiteboard::options(
             &Answers::new(&question.logs),
             question.kind,
-            &draw::Language::default(),
+            &primitives::Language::default(),
         );
         right.iter().for_each(|option| lab.find(format!("[data-option='{option}']")).click());
         lab.id("question-check").click();

@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use draw::Language;
+use primitives::Language;
 
-use lab::{DrillCase, InProcess, Lab, SessionOptions, attempt_drill, begin_drill, built_in_drills};
+use crate::drill_cases::DrillCase;
+use lab::{InProcess, Lab, SessionOptions};
+use prover::drills::{attempt_drill, begin_drill, built_in_drills};
 
 const LINE_US_MAX: u64 = 120_000_000;
 
@@ -50,9 +52,9 @@ fn every_event_of_elections_and_faults_has_a_template() {
         "lab kill m2; lab start m2; sleep 1; lab kill m3; lab wipe m3; lab upgrade m3 3.6",
     ] {
         session.exec(line, session.lab().now() + LINE_US_MAX).expect("it ends");
-        let answer = session.lab().ask_timeline(&frame::encode(&timeline::Query::Events));
+        let answer = session.lab().ask_timeline(&primitives::encode(&timeline::Query::Events));
         let sentences = BTreeMap::from_iter(
-            frame::decode::<timeline::events::Events>(&answer).expect("events"),
+            primitives::decode::<timeline::events::Events>(&answer).expect("events"),
         );
         events.extend(
             session

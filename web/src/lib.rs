@@ -1,6 +1,6 @@
 //! `ui.wasm`: the page.
 //!
-//! It renders [`frame::Frame`]s and sends the user's input; it contains none of the simulation's
+//! It renders [`world_view::Frame`]s and sends the user's input; it contains none of the simulation's
 //! code. `boot.js` starts the conductor's worker while this module is still being compiled. At most
 //! one frame is fetched per animation frame.
 //!

@@ -5,7 +5,7 @@ use test_support::sample;
 
 use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::user::enter_line;
-use frame::{Lesson, LessonStep};
+use lesson_data::{Lesson, LessonStep};
 use serde_json::{Value, json};
 
 use super::{Exhibit, finish, is_wanted, screenshot};

@@ -128,7 +128,6 @@ pub(super) struct Walker {
 
 fn prepare_tab(lab: &LabPage) {
     lab.run_in_every_document(&format!("{OBEY_FULL_STORAGE}(window);{EYES}"));
-    lab.download_to(&std::env::temp_dir().join("etcd-lab-walk-downloads"));
 }
 
 impl Walker {

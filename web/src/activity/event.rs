@@ -7,9 +7,11 @@ use super::lesson::update::LessonEvent;
 use super::link::Link;
 use super::puzzle::update::PuzzleEvent;
 use super::story::update::StoryEvent;
-use frame::session::{Event, SessionInput};
-use frame::{Action, FromLab, StepEvaluation};
-use why::Question;
+use frame::FromLab;
+use frame::session::Event;
+use host_query::StepEvaluation;
+use session_input::{Action, SessionInput};
+use why_data::Question;
 
 pub(crate) enum SessionEvent {
     Nothing,

@@ -20,7 +20,7 @@ use crate::session::handle::{Request, SessionHandle, SessionOwner};
 use crate::session::section::Section;
 use crate::views::board::BoardEvent;
 use crate::widgets::{Handle, capture, keep};
-use frame::Scene;
+use lesson_data::Scene;
 use std::cell::Ref;
 use std::rc::Rc;
 use yew::prelude::*;

@@ -9,7 +9,7 @@ use crate::activity::workbench::layout::{Layout, Pane};
 use crate::browser::site::Embed;
 use crate::session::section::Place;
 use crate::views::{Height, Share, Tab, View};
-use frame::session::SessionInput;
+use session_input::SessionInput;
 
 impl State {
     /// Whether the guide is the editor of demonstrations, which belongs to the playground.
@@ -183,7 +183,8 @@ mod tests {
     use crate::activity::workbench::Event;
     use crate::activity::workbench::page::PageEvent;
     use HighlightTarget::{Console, Leader, Log, Messages};
-    use frame::{HighlightTarget, Lesson, LessonStep, MachineOptions};
+    use lesson_data::{HighlightTarget, Lesson, LessonStep};
+    use session_input::MachineOptions;
     use std::rc::Rc;
 
     fn state_in_lesson(spots: &[HighlightTarget]) -> State {

@@ -1,7 +1,7 @@
 //! The address of an activity. Pure.
 
 use crate::session::params::{LessonLink, Params};
-use draw::story::Place;
+use lesson_data::story::Place;
 use practice::Reference;
 
 #[derive(Clone, Debug, PartialEq)]

@@ -5,7 +5,8 @@ use super::handle::Message;
 use super::workbench::layout::Layout;
 use crate::browser::language::say;
 use crate::views::Height;
-use frame::{Action, Offer, OtherCluster, Tip};
+use host_query::{Offer, OtherCluster, Tip};
+use session_input::Action;
 
 /// The default is the playground's.
 #[derive(Default)]

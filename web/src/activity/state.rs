@@ -163,7 +163,7 @@ impl State {
     }
 
     pub(crate) fn is_exam(&self) -> bool {
-        self.lesson().is_some_and(|it| it.category() == draw::library::Category::Exams)
+        self.lesson().is_some_and(|it| it.category() == lesson_data::library::Category::Exams)
     }
 
     pub(crate) fn is_showing_solution(&self) -> bool {
@@ -237,7 +237,7 @@ impl State {
     }
 
     /// The goals of the activity's steps, by id.
-    pub(crate) fn step_goals(&self) -> Vec<(String, frame::Step)> {
+    pub(crate) fn step_goals(&self) -> Vec<(String, host_query::Step)> {
         let drill = self.drill().and_then(|it| it.drill.as_ref());
         let lesson = self.lesson().and_then(|it| it.lesson.as_ref());
         let steps = lesson.into_iter().flat_map(|it| &it.steps).map(|it| (&it.id, &it.step));
@@ -299,7 +299,9 @@ mod tests {
     use crate::session::HOST;
 
     use crate::views::Tab;
-    use frame::{CommandEnd, Frame, MemberView, Role, Status};
+    use frame::CommandEnd;
+    use primitives::{Role, Status};
+    use world_view::{Frame, MemberView};
 
     fn state() -> State {
         State::new(crate::session::params::parse("?members=3"))
@@ -375,7 +377,7 @@ mod tests {
             state.reduce(Event::FromLab(FromLab::Taken { call, by: 1 }));
         }
         let expansion = Some(("cat !$ - <<E".into(), "cat a - <<E".into()));
-        let report = frame::LineReport { expansion, ..Default::default() };
+        let report = host_query::LineReport { expansion, ..Default::default() };
         state.reduce(Event::FromLab(FromLab::LineReport { call: 1, report }));
         state.reduce(done_event(1));
 
@@ -421,7 +423,7 @@ mod tests {
             let text = "Did you mean get?".to_string();
             state.reduce(Event::FromLab(FromLab::Hint {
                 call: 1,
-                tip: frame::Sentence::from(text).into(),
+                tip: primitives::Sentence::from(text).into(),
             }));
             state.reduce(done_event(1));
             assert_eq!(
@@ -500,7 +502,7 @@ mod tests {
             assert_eq!(state.session.frame.time_us, time_us);
             assert_eq!(state.session.diagram.shown_frame.time_us, shown_us, "at {time_us}");
         }
-        let speed = frame::Speed::Max;
+        let speed = session_input::Speed::Max;
         let fast = Frame {
             time_us: 9_000_000,
             rate_us: u64::MAX,

@@ -19,12 +19,12 @@ use crate::session::query::Query;
 use crate::session::replay::ReplayEvent;
 use crate::session::section::Section;
 use crate::session::stored::{self, Summary};
-use frame::session::{Moment, SessionInput};
-use frame::{Action, FromLab, SessionOptions, ToLab};
+use frame::{FromLab, ToLab};
 use session_format::Session;
+use session_input::{Action, Moment, SessionInput, SessionOptions};
 use std::cell::Cell;
 use std::rc::Rc;
-use why::Question;
+use why_data::Question;
 
 /// What any activity may ask of the app. An event that answers an effect is dropped if another
 /// session is shown by then.
@@ -136,7 +136,7 @@ pub(crate) enum Input {
     },
     Action(Action),
     /// See [`crate::session::handle::Request::Intervene`].
-    Intervention(frame::board::Command),
+    Intervention(board::Command),
     /// A file for the terminal's working directory.
     Upload {
         host: String,
@@ -158,7 +158,7 @@ pub(crate) enum Input {
         time_us: u64,
     },
     StepBack {
-        step_kind: frame::StepTarget,
+        step_kind: session_input::StepTarget,
         is_by_user: bool,
     },
     /// Resumes time if a seek has paused it.
@@ -225,7 +225,10 @@ impl<A> Update<'_, A> {
         self.state.session.diagram.walkthrough = None;
         self.state.session.diagram.question =
             Some(OpenQuestion { question: question.into(), call, facts: None });
-        self.send(ToLab::Timeline { call, question: frame::encode(&timeline::Query::Diagnosis) });
+        self.send(ToLab::Timeline {
+            call,
+            question: primitives::encode(&timeline::Query::Diagnosis),
+        });
     }
 
     pub(crate) fn push(&mut self, effect: Effect) {

@@ -29,7 +29,7 @@ use crate::session::branches::Branches;
 use crate::widgets::ByIdentity;
 use crate::widgets::button::button;
 use crate::widgets::text::render_translated;
-use draw::library::{Category, Path};
+use lesson_data::library::{Category, Path};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -16,14 +16,13 @@ use crate::browser::promise::Deferred;
 use crate::session::HOST;
 use crate::session::branches::branch_label;
 use crate::session::replay::ReplayEvent;
-use frame::{
-    Action, FromLab, LoadKind, Measurement, MemberView, ProcessAction, SPEED_PPM_MAX,
-    SPEED_PPM_MIN, Speed, StepTarget, ToLab,
-};
+use frame::{FromLab, LoadKind, Measurement, ToLab};
 use js_sys::{Array, Object};
+use session_input::{Action, ProcessAction, SPEED_PPM_MAX, SPEED_PPM_MIN, Speed, StepTarget};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
+use world_view::MemberView;
 
 /// Incremented when the API changes in a way that callers could notice.
 const VERSION: u32 = 1;

@@ -25,10 +25,10 @@ use crate::views::Tab;
 use crate::views::diagram::choices::isolate_action;
 use crate::widgets::player;
 use crate::widgets::player::Command;
-use draw::texts;
-use frame::{Action, ProcessAction, Status, StepTarget};
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::{document, window};
+use primitives::{Status, texts};
+use session_input::{Action, ProcessAction, StepTarget};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement, KeyboardEvent};
@@ -354,7 +354,8 @@ pub(crate) fn toggle_keys_tab(controller: &Rc<Controller>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frame::{Frame, FromLab, MemberView};
+    use frame::FromLab;
+    use world_view::{Frame, MemberView};
 
     #[test]
     fn letters_of_any_script_are_recognised() {

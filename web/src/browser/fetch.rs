@@ -68,7 +68,7 @@ pub(crate) fn read_text_file(
 ) {
     when_settled(&file.array_buffer(), move |buffer| {
         let bytes = buffer.map(|buffer| js_sys::Uint8Array::new(&buffer).to_vec());
-        callback(bytes.map(|it| frame::text::decode(&it).unwrap_or_else(|error| error.text)));
+        callback(bytes.map(|it| primitives::text::decode(&it).unwrap_or_else(|error| error.text)));
     });
 }
 

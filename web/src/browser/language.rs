@@ -7,8 +7,8 @@
 //! Other content is marked for machine translation and screen readers: `translate="no"` on
 //! commands, names and values, and `lang` on texts that may be in a different language.
 
-use draw::Language;
 use gloo::utils::document_element;
+use primitives::Language;
 use std::cell::Cell;
 use std::fmt::Display;
 use wasm_bindgen::JsValue;
@@ -46,7 +46,7 @@ pub(crate) fn translate(english: &str) -> String {
 }
 
 /// A sentence in the page's language, or else wholly in English, and the code of its language.
-pub(crate) fn translate_or_english(sentence: &frame::Sentence) -> (String, String) {
+pub(crate) fn translate_or_english(sentence: &primitives::Sentence) -> (String, String) {
     match current_language().try_translate(sentence) {
         Some(text) => (text, current_code()),
         None => (sentence.to_string(), "en".into()),
@@ -68,7 +68,7 @@ pub(crate) fn render_fallback_note(text_language: &str) -> Html {
 
 /// The text for this count, which is its only value.
 pub(crate) fn fill_plural(count: u64, one: &'static str, other: &'static str) -> String {
-    fill(draw::plural(count, one, other), &[&count])
+    fill(primitives::plural(count, one, other), &[&count])
 }
 
 /// The code of the language, such as `de`.

@@ -1,8 +1,8 @@
 //! What the page's surroundings have decided before it starts, as attributes of the root element.
 
-use draw::library::Category;
 use gloo::utils::{document_element, window};
 use js_sys::{Function, Reflect};
+use lesson_data::library::Category;
 
 /// The value of `?embed=`, which `embedded.js` has checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,9 +4,9 @@
 //! to one branch cannot affect another.
 
 use super::state::SessionState;
-use frame::session::{Moment, RecordedInput, SessionInput, SessionLog};
-use frame::{Action, Micros, SessionOptions, session};
+use primitives::Micros;
 use session_format::stand_ins::Replacements;
+use session_input::{Action, Moment, RecordedInput, SessionInput, SessionLog, SessionOptions};
 use std::rc::Rc;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -133,11 +133,13 @@ impl Branches {
     }
 
     /// A result that contradicts the recorded one does not replace it, so every replay reports it.
-    pub(crate) fn record_result(&mut self, index: u32, mut result: session::LineResult) {
+    pub(crate) fn record_result(&mut self, index: u32, mut result: session_input::LineResult) {
         if self.log().contradicts(index, &result) {
             self.diverged_at = Some(self.diverged_at.map_or(index, |first| first.min(index)));
-            result =
-                session::LineResult { ended_us: result.ended_us, ..self.log().results[&index] };
+            result = session_input::LineResult {
+                ended_us: result.ended_us,
+                ..self.log().results[&index]
+            };
         }
         if self.log().results.get(&index) != Some(&result) {
             self.log_mut().results.insert(index, result);
@@ -273,7 +275,7 @@ mod tests {
     #[test]
     fn the_first_command_with_another_result_is_named() {
         let mut branches = Branches::new(&SessionOptions::default());
-        let result = |code| session::LineResult { code, ..Default::default() };
+        let result = |code| session_input::LineResult { code, ..Default::default() };
         (0..3).for_each(|index| branches.record_result(index, result(0)));
         branches.record_result(0, result(0));
         assert_eq!(branches.diverged_at, None);

@@ -9,7 +9,8 @@ use js_sys::{Array, ArrayBuffer, Uint8Array};
 use wasm_bindgen::JsCast;
 use web_sys::{ErrorEvent, Worker};
 
-pub(crate) const NOT_WHEN_ATTACHED: &str = draw::texts("This is not available with real clients.");
+pub(crate) const NOT_WHEN_ATTACHED: &str =
+    primitives::texts("This is not available with real clients.");
 
 /// Dropping it stops listening and ends the worker.
 pub(crate) struct Conductor {
@@ -29,7 +30,7 @@ impl Conductor {
             EventListener::new(&worker, "message", move |event| {
                 let data = get_property(event, "data");
                 if let Some(buffer) = data.dyn_ref::<ArrayBuffer>() {
-                    on_message(frame::decode(&Uint8Array::new(buffer).to_vec()));
+                    on_message(primitives::decode(&Uint8Array::new(buffer).to_vec()));
                 } else if let Some(text) = get_property(&data, "text").as_string() {
                     // A trapped conductor cannot encode its message.
                     on_message(Err(fill("The simulation crashed: {0}", &[&text])));
@@ -54,7 +55,7 @@ impl Conductor {
     /// Sends one message. The bytes are copied out of wasm memory and their buffer transferred;
     /// posting a view would clone all of the memory.
     pub(crate) fn send(&self, message: &ToLab) -> Result<(), String> {
-        let bytes = Uint8Array::from(frame::encode(message).as_slice());
+        let bytes = Uint8Array::from(primitives::encode(message).as_slice());
         let buffer = bytes.buffer();
         self.worker
             .post_message_with_transfer(&buffer, &Array::of1(&buffer))

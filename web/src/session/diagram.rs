@@ -5,9 +5,10 @@ use super::replay::ReplayState;
 use super::stable_frame;
 use crate::widgets::player::Position;
 use draw::Step;
-use frame::{Frame, MemberView, Micros};
+use primitives::Micros;
 use std::rc::Rc;
-use why::Question;
+use why_data::Question;
+use world_view::{Frame, MemberView};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct DiagramState {

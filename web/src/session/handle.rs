@@ -8,10 +8,11 @@ use super::query::Query;
 use super::replay::ReplayEvent;
 use super::state::{SessionState, Subjects};
 use crate::widgets::Handle;
-use frame::{Action, Micros};
+use primitives::Micros;
+use session_input::Action;
 use std::cell::Ref;
 use std::rc::Rc;
-use why::Question;
+use why_data::Question;
 use yew::Callback;
 
 #[derive(Clone)]
@@ -19,7 +20,7 @@ pub(crate) enum Request {
     /// Acts on the cluster, and echoes the command.
     Act(Action),
     /// Plays a `lab` command at once, even while time is paused.
-    Intervene(frame::board::Command),
+    Intervene(board::Command),
     /// Lets these members' election timeouts run out, and shows their requests.
     TimeOut(String),
     /// Runs to a message's arrival, and on until its receiver has answered.

@@ -19,7 +19,7 @@ pub(crate) mod stored;
 pub(crate) mod timeline;
 pub(crate) mod why_button;
 
-use frame::MemberView;
+use world_view::MemberView;
 
 /// The first machine, whatever its own name is.
 pub(crate) const HOST: &str = "client";

@@ -4,7 +4,7 @@
 //! reload just after Play would leave the session paused.
 
 use super::state::SessionState;
-use frame::{Action, Speed};
+use session_input::{Action, Speed};
 
 /// The newest unanswered requests, each with its call id.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -48,7 +48,8 @@ mod tests {
     use super::*;
     use crate::activity::workbench::{Event, Workbench};
     use crate::session::params;
-    use frame::{Frame, FromLab};
+    use frame::FromLab;
+    use world_view::Frame;
 
     fn receive_frame(state: &mut Workbench, held: bool) {
         let frame = Box::new(Frame { held, ..(*state.session.frame).clone() });

@@ -5,11 +5,12 @@
 
 use super::section::Section;
 use crate::browser::language::{fill, languages};
-use draw::texts;
-use frame::{MEMBERS_MAX, PROFILES, Scene, SessionOptions};
+use lesson_data::Scene;
+use primitives::texts;
+use session_input::{MEMBERS_MAX, PROFILES, SessionOptions};
 use std::rc::Rc;
 
-/// A pseudo-locale for tests, not offered in the selector. See `draw::pseudo_localise`.
+/// A pseudo-locale for tests, not offered in the selector. See `primitives::pseudo_localise`.
 const PSEUDO_LOCALE: &str = "en-XA";
 
 /// The parsed URL parameters, and messages for the invalid ones.
@@ -35,7 +36,7 @@ pub(crate) struct Params {
     /// A lesson to begin with.
     pub(crate) lesson: Option<LessonLink>,
     /// The story's scene to begin with.
-    pub(crate) story: Option<draw::story::Place>,
+    pub(crate) story: Option<lesson_data::story::Place>,
     /// The puzzle to begin with.
     pub(crate) puzzle: Option<String>,
     /// The whiteboard's logs, as the URL encodes them.
@@ -174,7 +175,7 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
             };
         }
         "story" => {
-            let scene = draw::story::Place::parse(value);
+            let scene = lesson_data::story::Place::parse(value);
             params.story = Some(scene.unwrap_or_default());
             scene.ok_or_else(|| {
                 fill("story={0} is not the number of a part; using 1.", &[&shown])
@@ -249,7 +250,7 @@ pub(crate) fn to_query_string(params: &Params) -> String {
     }
     if let Some(section) = params.section {
         // Drills run on the playground's release.
-        let is_named = section == Section::Commands && profile != frame::DEFAULT_PROFILE;
+        let is_named = section == Section::Commands && profile != session_input::DEFAULT_PROFILE;
         let release = if is_named { format!("&profile={profile}") } else { String::new() };
         return format!("?{}{release}{rest}", section.param());
     }

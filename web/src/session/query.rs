@@ -3,9 +3,11 @@
 //! A reply is decoded by the wasm module that asked, so the first module has no code for the others'
 //! reports.
 
-use frame::kubernetes::KubeQuery;
-use frame::{FromLab, KeyQuery, KeyReply, Micros, ToLab};
+use frame::{FromLab, ToLab};
+use primitives::Micros;
+use store_report::{KeyQuery, KeyReply};
 use timeline::{facts, metrics, overview, requests, sequence};
+use world_view::kubernetes::KubeQuery;
 
 pub(crate) trait Query: 'static {
     type Report;
@@ -24,7 +26,7 @@ impl Query for Encoded {
     type Report = Vec<u8>;
 
     fn into_message(self, call: u64) -> ToLab {
-        ToLab::Timeline { call, question: frame::encode(&self.0) }
+        ToLab::Timeline { call, question: primitives::encode(&self.0) }
     }
 
     fn decode(reply: FromLab) -> Option<Vec<u8>> {
@@ -40,7 +42,7 @@ pub(crate) struct Membership;
 #[derive(Clone, PartialEq)]
 pub(crate) struct EventSentences;
 /// Asks for the time of the previous event of a kind.
-pub(crate) struct PreviousStep(pub(crate) frame::StepTarget);
+pub(crate) struct PreviousStep(pub(crate) session_input::StepTarget);
 
 /// Each row has a query's type, its report's type, and the conversion to [`timeline::Query`].
 macro_rules! timeline_queries {
@@ -54,7 +56,7 @@ macro_rules! timeline_queries {
             }
 
             fn decode(reply: FromLab) -> Option<$report> {
-                frame::decode(&Encoded::decode(reply)?).ok()
+                primitives::decode(&Encoded::decode(reply)?).ok()
             }
         }
     )*};
@@ -67,7 +69,7 @@ timeline_queries! {
     PreviousStep => Option<Micros>,
         |it| timeline::Query::Overview(overview::Query::PreviousStep(it.0));
     metrics::TimeRange => metrics::Metrics, timeline::Query::Metrics;
-    mvcc_report::inside::Query => mvcc_report::inside::Report, timeline::Query::Inside;
+    store_report::mvcc::inside::Query => store_report::mvcc::inside::Report, timeline::Query::Inside;
     requests::Query => requests::Report, timeline::Query::Requests;
     sequence::Query => sequence::Sequence, timeline::Query::Sequence;
 }
@@ -91,7 +93,7 @@ impl Query for KubeQuery {
     type Report = Vec<Vec<u8>>;
 
     fn into_message(self, call: u64) -> ToLab {
-        ToLab::Kubernetes { call, question: frame::encode(&self) }
+        ToLab::Kubernetes { call, question: primitives::encode(&self) }
     }
 
     fn decode(reply: FromLab) -> Option<Self::Report> {

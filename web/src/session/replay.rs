@@ -9,8 +9,11 @@ use super::state::SessionState;
 use crate::browser::language::{current_language, fill};
 use crate::widgets::player::{MOVE_MS, Position, STEP_MS};
 use draw::{Highlights, MembershipChange, Replay, Step};
-use frame::{CommandEnd, Frame, MemberView, Micros, Role, Speed, Status};
+use frame::CommandEnd;
+use primitives::{Micros, Role, Status};
+use session_input::Speed;
 use std::rc::Rc;
+use world_view::{Frame, MemberView};
 
 /// How long a step is shown if the replay has started to play by itself.
 const REQUEST_STEP_MS: f64 = 1_200.0;
@@ -406,7 +409,7 @@ fn has_recovered(before: &Frame, now: &Frame) -> bool {
 pub(crate) fn build_replay(state: &SessionState) -> Option<Replay> {
     let replays = &state.diagram.replays;
     let FactsQuery::Answered(facts) = &replays.facts else { return None };
-    let facts = frame::decode(facts).ok()?;
+    let facts = primitives::decode(facts).ok()?;
     let explanation = if replays.wants_election {
         why::replay_election(&facts)
     } else {
@@ -422,7 +425,7 @@ fn is_real_time(frame: &Frame) -> bool {
 }
 
 impl SessionState {
-    pub(crate) fn replay_of(&self, explanation: &why::Explanation) -> Replay {
+    pub(crate) fn replay_of(&self, explanation: &why_data::Explanation) -> Replay {
         let mut now = (*self.frame).clone();
         draw::members::name_added_members(&mut now, &self.diagram.membership);
         Replay::new(explanation, self.diagram.replays.action.as_deref().unwrap_or(&now), &now)
@@ -447,8 +450,9 @@ mod tests {
     use crate::activity::state::State;
     use crate::activity::workbench::Event;
     use crate::activity::workbench::terminal::TerminalEvent;
-    use frame::{CallView, FromLab};
+    use frame::FromLab;
     use timeline::facts::{Answer, Call, Facts, Member, MemberIndex, Request, Run};
+    use world_view::CallView;
 
     fn at(time_us: Micros) -> Event {
         Event::FromLab(FromLab::Frame(Box::new(Frame { time_us, ..Frame::default() })))

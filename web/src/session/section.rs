@@ -1,8 +1,8 @@
 //! The pages of Lessons, Practice and Teach, and their addresses. Pure.
 
 use crate::browser::language::say;
-use draw::library::Category;
-use draw::texts;
+use lesson_data::library::Category;
+use primitives::texts;
 use yew::AttrValue;
 
 /// An entry of the header's navigation.

@@ -3,8 +3,8 @@
 //! Time and in-flight messages change sixty times a second, while logs, events and member values
 //! usually do not. Keeping the same `Rc` saves re-rendering them.
 
-use frame::{Frame, MemberView};
 use std::rc::Rc;
+use world_view::{Frame, MemberView};
 
 /// Replaces `facts` with `frame` if they differ in more than timing.
 pub(crate) fn update_if_changed(facts: &mut Rc<Frame>, frame: &Rc<Frame>) {
@@ -57,7 +57,7 @@ fn member_eq_ignoring_time(one: &MemberView, other: &MemberView) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frame::Flight;
+    use world_view::Flight;
 
     #[test]
     fn the_frame_is_replaced_only_when_its_content_changes() {

@@ -6,10 +6,10 @@ use super::params::Params;
 use super::stored::Claim;
 use super::timeline::Timeline;
 use crate::widgets::ByIdentity;
+use board::{Board, Refusal, Verdict};
 use draw::registry::causes::Command;
-use frame::Frame;
-use frame::board::{Board, Refusal, Verdict};
 use std::rc::Rc;
+use world_view::Frame;
 
 /// Cloning is cheap, because the parts are shared.
 #[derive(Clone, Debug, PartialEq)]
@@ -61,9 +61,9 @@ pub(crate) struct Subjects {
 pub(crate) struct Reports {
     pub(crate) control_plane: Replies,
     pub(crate) alarms: Alarms,
-    pub(crate) story_keys: Rc<Vec<frame::PairView>>,
+    pub(crate) story_keys: Rc<Vec<store_report::PairView>>,
     /// The keys at the beginning of a scene.
-    pub(crate) story_start: Option<(draw::story::Place, Rc<Vec<frame::PairView>>)>,
+    pub(crate) story_start: Option<(lesson_data::story::Place, Rc<Vec<store_report::PairView>>)>,
     pub(crate) story_facts: Rc<Vec<u8>>,
 }
 
@@ -127,7 +127,7 @@ impl SessionState {
     }
 
     /// The current branch up to the moment shown, or up to the target of a seek.
-    pub(crate) fn log_until_now(&self) -> frame::session::SessionLog {
+    pub(crate) fn log_until_now(&self) -> session_input::SessionLog {
         let SeekTarget { branch, moment, .. } = self.current_target();
         self.branches.all[branch].log.until(moment)
     }

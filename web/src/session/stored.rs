@@ -4,7 +4,7 @@
 
 use super::params::{self, Params};
 use crate::browser::storage::Stores;
-use frame::Micros;
+use primitives::Micros;
 use session_format::{Session, file};
 use std::rc::Rc;
 

@@ -4,9 +4,11 @@
 
 use super::pace::RequestedPace;
 use super::state::SessionState;
-use frame::session::Moment;
-use frame::{Frame, FromLab, LogKind, Micros};
+use frame::FromLab;
+use primitives::Micros;
+use session_input::Moment;
 use std::rc::Rc;
+use world_view::{Frame, LogKind};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Timeline {
@@ -179,7 +181,7 @@ impl SessionState {
 mod tests {
     use super::*;
     use crate::activity::workbench::{Event, Workbench};
-    use frame::LogLine;
+    use world_view::LogLine;
 
     fn frame(time_us: Micros, log: &[(u64, LogKind)]) -> Frame {
         let line = |&(seq, kind): &(u64, LogKind)| LogLine { seq, kind, ..LogLine::default() };
@@ -203,11 +205,11 @@ mod tests {
     #[test]
     fn an_input_replaces_what_a_comparison_saw_after_the_end_of_its_branch() {
         use frame::session::Event::Recorded;
-        use frame::session::{RecordedInput as Input, SessionInput};
+        use session_input::{RecordedInput as Input, SessionInput};
         let mut state = Workbench::new(crate::session::params::parse(""));
         let later = Moment { time_us: 9_000, inputs: 0 };
         state.session.reduce_timeline(TimelineEvent::OtherOverview(0, later, Some(vec![1])));
-        let input = Input { time_us: 2_000, what: SessionInput::Act(frame::Action::Heal) };
+        let input = Input { time_us: 2_000, what: SessionInput::Act(session_input::Action::Heal) };
         state.reduce(Event::FromLab(FromLab::Session(Recorded { index: 0, input })));
         assert!(state.session.timeline.is_stale);
         state.session.reduce_timeline(TimelineEvent::Overview(vec![2]));

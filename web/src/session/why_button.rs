@@ -3,7 +3,7 @@
 use super::handle::{Request, SessionHandle};
 use crate::browser::language::say;
 use crate::widgets::extras::{Extra, render_extra};
-use why::Question;
+use why_data::Question;
 use yew::prelude::*;
 
 fn ask_callback(session: &SessionHandle, question: Question) -> Callback<MouseEvent> {

@@ -4,7 +4,7 @@
 //! common prefix is. The next Tab lists them. Selecting a candidate shows it in the line at once,
 //! and typing on accepts it.
 
-use frame::{Candidate, Completion};
+use host_query::{Candidate, Completion};
 
 /// A line and its cursor in bytes.
 pub(crate) type Line = (String, usize);

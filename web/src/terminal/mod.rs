@@ -21,7 +21,7 @@ use yew::Callback;
 pub(crate) enum TerminalRequest {
     Enter(String),
     /// A click on a tip's button.
-    Offer(frame::Offer),
+    Offer(host_query::Offer),
     /// Makes the pane of this console the active one.
     Activate(Rc<str>),
     /// Opens a second pane.

@@ -4,7 +4,7 @@
 //! guess, such as values. Those that the solution has at this position of the same command come
 //! first, in alphabetical order.
 
-use frame::Completion;
+use host_query::Completion;
 
 const WORDS_MAX: usize = 24;
 const PATH_BYTES_MAX: usize = 20;
@@ -178,7 +178,7 @@ fn split_words(line: &str) -> Vec<&str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frame::Candidate;
+    use host_query::Candidate;
 
     #[test]
     fn every_line_of_a_solution_can_be_tapped_together() {

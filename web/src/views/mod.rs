@@ -21,8 +21,8 @@ use crate::session::handle::{Request, SessionHandle};
 use crate::session::state::SessionState;
 use crate::widgets::on_demand::split_point;
 use draw::registry::KeyPicture;
-use draw::texts;
-use frame::HighlightTarget;
+use lesson_data::HighlightTarget;
+use primitives::texts;
 use std::cell::Cell;
 use yew::platform::spawn_local;
 use yew::prelude::*;
@@ -219,7 +219,7 @@ pub(crate) fn is_about_raft(spot: &HighlightTarget) -> bool {
 #[derive(Clone, Copy)]
 struct Module {
     render: fn(ViewContext<'_>) -> Html,
-    explain: fn(&why::Facts, &why::Question) -> why::Explanation,
+    explain: fn(&why::Facts, &why_data::Question) -> why_data::Explanation,
 }
 
 thread_local! {
@@ -230,7 +230,8 @@ split_point! {
     fn load() -> Module { Module { render: inside::view::render, explain: diagnosis::explain } }
 }
 
-pub(crate) async fn load_explainer() -> fn(&why::Facts, &why::Question) -> why::Explanation {
+pub(crate) async fn load_explainer() -> fn(&why::Facts, &why_data::Question) -> why_data::Explanation
+{
     load().await.explain
 }
 

@@ -8,9 +8,10 @@ use super::size::use_drawing_size;
 use crate::browser::dom::matches_media;
 use crate::browser::language::current_language;
 use crate::widgets::keep;
-use draw::{Drawing, Entity, Group, Language, Places, View, format_coordinate};
+use draw::{Drawing, Entity, Group, Places, View, format_coordinate};
 use gloo::render::request_animation_frame;
 use js_sys::Date;
+use primitives::Language;
 use yew::prelude::*;
 
 const GLIDE_MS: f64 = 450.0;

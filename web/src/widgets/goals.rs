@@ -2,7 +2,7 @@
 
 use super::text::{escape_values, render_code_spans};
 use crate::browser::language::{say, translate_or_english};
-use frame::GoalView;
+use host_query::GoalView;
 use yew::prelude::*;
 
 /// The box that lists a step's or a drill's goals.

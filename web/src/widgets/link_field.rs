@@ -14,7 +14,7 @@ pub(crate) const PREVIEW_COURSE: &str = "&course=preview";
 pub(crate) struct LinkProps {
     /// Makes it render again when the language changes.
     #[prop_or_else(current_language)]
-    pub(crate) language: draw::Language,
+    pub(crate) language: primitives::Language,
     pub(crate) label: AttrValue,
     pub(crate) link: AttrValue,
     pub(crate) testid: &'static str,

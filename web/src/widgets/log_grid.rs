@@ -2,9 +2,10 @@
 
 use super::shapes::render_shapes;
 use crate::browser::language::{current_language, say};
+use board::whiteboard::name;
+use draw::format_coordinate;
 use draw::log::{Area, LogGrid, Mark, Part, Target};
-use draw::{Language, format_coordinate};
-use frame::board::whiteboard::name;
+use primitives::Language;
 use yew::prelude::*;
 
 /// The part of a grid that is shown, and its size.

@@ -23,7 +23,7 @@ pub(crate) mod size;
 pub(crate) mod text;
 
 use crate::browser::language::current_language;
-use draw::Language;
+use primitives::Language;
 use std::rc::Rc;
 
 /// A shared object as a prop. Handles are equal if object and language match, so a component that

@@ -1,7 +1,7 @@
 //! Renders texts that have code in them, and lists of facts.
 
 use crate::browser::language::{current_language, say};
-use frame::Sentence;
+use primitives::Sentence;
 use yew::prelude::*;
 
 /// The same in every language.
@@ -29,7 +29,7 @@ pub(crate) fn render_code_spans(text: &str) -> Html {
             html! { <span key={at}>{ part }</span> }
         }
     };
-    html! { <span>{ for why::markup::spans(text).enumerate().map(part) }</span> }
+    html! { <span>{ for why_data::markup::spans(text).enumerate().map(part) }</span> }
 }
 
 /// Renders a command line without line breaks at the hyphens of flags, since users retype it.
@@ -61,7 +61,7 @@ pub(crate) fn render_sentence(sentence: &Sentence) -> Html {
 pub(crate) fn escape_values(Sentence { template, values, parts }: &Sentence) -> Sentence {
     Sentence {
         template: template.clone(),
-        values: values.iter().map(|it| why::markup::escape(it)).collect(),
+        values: values.iter().map(|it| why_data::markup::escape(it)).collect(),
         parts: parts.iter().map(|(name, part)| (name.clone(), escape_values(part))).collect(),
     }
 }

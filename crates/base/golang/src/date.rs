@@ -1,4 +1,6 @@
 //! Days and dates of the Gregorian calendar, for every text that shows a time. The zone is UTC.
+//!
+//! Crate `jiff` ends with the year 9999. Go and `date` print later years too.
 
 /// Year, month and day of a number of days since 1970.
 pub fn civil_from_days(days: i64) -> (i64, i64, i64) {

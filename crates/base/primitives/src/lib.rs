@@ -4,6 +4,7 @@
 //! share.
 
 mod fnv;
+mod language;
 mod order;
 mod sentence;
 mod splitmix;
@@ -11,6 +12,7 @@ pub mod text;
 mod wire;
 
 pub use fnv::{FNV1A_32_BASIS, extend_fnv1a_32, fnv1a_32, fnv1a_64};
+pub use language::{Language, pseudo_localise};
 pub use order::{collect_ordered, sort, sort_by};
 pub use sentence::{Sentence, fill, plural, texts};
 pub use splitmix::SplitMix64;

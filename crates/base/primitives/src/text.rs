@@ -1,4 +1,7 @@
-//! Decodes the text files and file names that users bring, as editors and archivers save them.
+//! Decodes the text files that users bring, as editors save them.
+//!
+//! The standard library does the decoding. `encoding_rs` cannot be linked without its tables for
+//! other encodings, which add 124 KB to a compressed module.
 
 use std::fmt;
 
@@ -21,31 +24,36 @@ impl fmt::Display for Misencoded {
     }
 }
 
-/// Reads UTF-8 or UTF-16, and returns the text as [`normalise`] does.
+/// Reads UTF-8, or UTF-16 with a byte order mark, and returns the text as [`normalise`] does.
 ///
 /// # Errors
-/// The bytes are neither.
+/// The bytes are neither. UTF-16 without its mark can be valid UTF-8, so a zero byte at the start is
+/// refused too.
 pub fn decode(bytes: &[u8]) -> Result<String, Misencoded> {
-    let from_utf16 = |unit: fn([u8; 2]) -> u16| {
-        // A lone surrogate marks a last byte that has no partner.
-        let units = bytes.chunks(2).map(|pair| pair.try_into().map_or(0xdc00, unit));
-        let chars = char::decode_utf16(units);
-        let is_valid = chars.clone().all(|it| it.is_ok());
-        (chars.map(|it| it.unwrap_or(char::REPLACEMENT_CHARACTER)).collect(), is_valid)
-    };
-    // Windows PowerShell writes UTF-16 by default. Without a byte order mark, its ASCII shows it.
-    let (text, is_valid): (String, bool) = match bytes {
-        [0xff, 0xfe, 0, 0, ..] => (char::REPLACEMENT_CHARACTER.into(), false),
-        [0xff, 0xfe, ..] | [1..=0x7f, 0, 1..=0xff, _, ..] => from_utf16(u16::from_le_bytes),
-        [0xfe, 0xff, ..] | [0, 1..=0x7f, _, 1..=0xff, ..] => from_utf16(u16::from_be_bytes),
-        _ => (String::from_utf8_lossy(bytes).into(), str::from_utf8(bytes).is_ok()),
+    let (text, is_valid) = match utf16_units(bytes) {
+        Some(units) => {
+            let is_valid = bytes.len().is_multiple_of(2) && String::from_utf16(&units).is_ok();
+            (String::from_utf16_lossy(&units).into(), is_valid)
+        }
+        None => (String::from_utf8_lossy(bytes), str::from_utf8(bytes).is_ok()),
     };
     let text = normalise(&text);
-    if is_valid {
+    if is_valid && !text.bytes().take(2).any(|byte| byte == 0) {
         return Ok(text);
     }
-    let valid = text.split(char::REPLACEMENT_CHARACTER).next().unwrap_or_default();
+
+    let valid = text.split([char::REPLACEMENT_CHARACTER, '\0']).next().unwrap_or_default();
     Err(Misencoded { line: valid.matches('\n').count() as u32 + 1, text })
+}
+
+/// The code units after a UTF-16 byte order mark, which Windows PowerShell writes by default.
+pub fn utf16_units(bytes: &[u8]) -> Option<Vec<u16>> {
+    let (unit, rest): (fn([u8; 2]) -> u16, _) = match bytes {
+        [0xff, 0xfe, rest @ ..] => (u16::from_le_bytes, rest),
+        [0xfe, 0xff, rest @ ..] => (u16::from_be_bytes, rest),
+        _ => return None,
+    };
+    Some(rest.as_chunks().0.iter().map(|pair| unit(*pair)).collect())
 }
 
 /// Removes the byte order mark and converts line ends to LF. A lone CR is a line end only in a text
@@ -57,20 +65,6 @@ pub fn normalise(text: &str) -> String {
     text.replace("\r\r\n", "\n").replace(line_end, "\n")
 }
 
-/// The path of a zip entry, with `/` as the separator. A name that is not UTF-8 is in code page 437,
-/// as PKWARE's APPNOTE says in appendix D. The UTF-8 flag cannot decide, because macOS omits it.
-pub fn decode_zip_path(bytes: &[u8]) -> String {
-    const UPPER_HALF: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐\
-        └┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u{a0}";
-    let decode = |byte: &u8| match byte.checked_sub(0x80) {
-        Some(at) => UPPER_HALF.chars().nth(at.into()).unwrap_or_default(),
-        None => char::from(*byte),
-    };
-    let path =
-        str::from_utf8(bytes).map_or_else(|_| bytes.iter().map(decode).collect(), String::from);
-    path.replace('\\', "/")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -79,16 +73,16 @@ mod tests {
     fn every_way_of_saving_a_text_gives_the_same_text() {
         for text in ["a ü\n\n键 😀\n", "# 键\nb", ""] {
             for end in ["\n", "\r\n", "\r", "\r\r\n"] {
-                for mark in ["", "\u{feff}"] {
-                    let saved = format!("{mark}{}", text.replace('\n', end));
-                    let utf16 = |bytes: fn(u16) -> [u8; 2]| saved.encode_utf16().flat_map(bytes);
-                    for bytes in [
-                        saved.clone().into_bytes(),
-                        utf16(u16::to_le_bytes).collect(),
-                        utf16(u16::to_be_bytes).collect(),
-                    ] {
-                        assert_eq!(decode(&bytes).as_deref(), Ok(text), "{bytes:?}");
-                    }
+                let saved = text.replace('\n', end);
+                let marked = format!("\u{feff}{saved}");
+                let utf16 = |bytes: fn(u16) -> [u8; 2]| marked.encode_utf16().flat_map(bytes);
+                for bytes in [
+                    saved.into_bytes(),
+                    marked.clone().into_bytes(),
+                    utf16(u16::to_le_bytes).collect(),
+                    utf16(u16::to_be_bytes).collect(),
+                ] {
+                    assert_eq!(decode(&bytes).as_deref(), Ok(text), "{bytes:?}");
                 }
             }
         }
@@ -96,16 +90,13 @@ mod tests {
 
     #[test]
     fn another_encoding_is_refused_with_its_line() {
-        for (bytes, line) in
-            [(&b"a\r\nb\r\n\xfc"[..], 3), (b"\xff\xfea\0\n\0b", 2), (b"\xff\xfe\0\0a\0\0\0", 1)]
-        {
+        for (bytes, line) in [
+            (&b"a\r\nb\r\n\xfc"[..], 3),
+            (b"\xff\xfea\0\n\0b", 2),
+            (b"\xff\xfe\0\0a\0\0\0", 1),
+            (b"a\0\n\0", 1),
+        ] {
             assert_eq!(decode(bytes).map_err(|error| error.line), Err(line));
         }
-    }
-
-    #[test]
-    fn zip_paths_are_utf8_or_code_page_437() {
-        assert_eq!(decode_zip_path(b"B\x81ro\\Ma\xe1\xff"), "Büro/Maß\u{a0}");
-        assert_eq!(decode_zip_path("Büro/键".as_bytes()), "Büro/键");
     }
 }

@@ -27,7 +27,7 @@ pub fn parse(po: &str) -> Result<Translations, String> {
     .collect()
 }
 
-/// The table that `draw::Language` parses: lines of English text, a tab and the translation.
+/// The table that `primitives::Language` parses: lines of English text, a tab and the translation.
 pub fn to_table(translations: &Translations) -> String {
     translations.iter().map(|(english, other)| format!("{english}\t{other}\n")).collect()
 }

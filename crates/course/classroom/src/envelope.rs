@@ -40,24 +40,41 @@ pub(crate) fn normalise_code(text: &[u8]) -> String {
     kept.map(|byte| char::from(byte.to_ascii_uppercase())).collect()
 }
 
+/// The number of characters that the header at the start of a [`normalise_code`] text announces,
+/// itself included. `None` if it is damaged.
+pub(crate) fn announced_chars(text: &str) -> Option<usize> {
+    read_header(text).ok().map(|(_, groups)| (1 + groups) * GROUP_CHARS)
+}
+
+fn read_groups(text: &str, from: usize, count: usize) -> Result<Vec<u8>, DecodeError> {
+    let text = text.get(from * GROUP_CHARS..(from + count) * GROUP_CHARS);
+    let text = text.ok_or(DecodeError::Truncated)?;
+    BASE32_NOPAD.decode(text.as_bytes()).map_err(|_| DecodeError::Altered)
+}
+
+/// The version, and the number of groups that follow.
+fn read_header(text: &str) -> Result<(u8, usize), DecodeError> {
+    match read_groups(text, 0, 1)?[..] {
+        [version @ 1..=u8::MAX, high, low, c0, c1]
+            if [c0, c1] == (crc32c(&[version, high, low]) as u16).to_be_bytes() =>
+        {
+            Ok((version, u16::from_be_bytes([high, low]).into()))
+        }
+        _ => Err(DecodeError::Altered),
+    }
+}
+
 /// Reads the envelope at the start of a [`normalise_code`] text, and ignores the rest. Version 2
 /// appends an `A` to the `T` of version 1.
 pub(crate) fn decode<T: DeserializeOwned, A: DeserializeOwned>(
     text: &str,
 ) -> Result<(T, Option<A>), DecodeError> {
-    let groups = |from: usize, count: usize| {
-        let text = text.get(from * GROUP_CHARS..(from + count) * GROUP_CHARS);
-        let text = text.ok_or(DecodeError::Truncated)?;
-        BASE32_NOPAD.decode(text.as_bytes()).map_err(|_| DecodeError::Altered)
-    };
-    let [version, high, low, c0, c1] = groups(0, 1)?[..] else { return Err(DecodeError::Altered) };
-    if version == 0 || [c0, c1] != (crc32c(&[version, high, low]) as u16).to_be_bytes() {
-        return Err(DecodeError::Altered);
-    }
+    let (version, groups) = read_header(text)?;
     if version > VERSION_MAX {
         return Err(DecodeError::NewerVersion);
     }
-    let bytes = groups(1, u16::from_be_bytes([high, low]).into())?;
+
+    let bytes = read_groups(text, 1, groups)?;
     match bytes.split_last_chunk::<CHECKSUM_BYTES>() {
         Some((body, checksum)) if crc32c(body).to_be_bytes() == *checksum => {
             let (value, rest) =

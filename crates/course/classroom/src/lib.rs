@@ -29,6 +29,8 @@ pub enum DecodeError {
     NotAResult,
     Truncated,
     Altered,
+    /// Other text is mixed into a code, or takes the place of a part of it.
+    Garbled,
     NewerVersion,
     /// Exceeds [`FILE_BYTES_MAX`] or [`ARCHIVE_BYTES_MAX`].
     TooLarge,

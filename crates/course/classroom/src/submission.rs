@@ -12,6 +12,8 @@ const PARTS_MAX: usize = 200;
 
 /// Marks the start of a code. Ordinary text about etcd-lab does not contain it.
 pub(crate) const MARKER: &str = "ETCDLABXR";
+/// Every code is longer.
+const CODE_CHARS_MIN: usize = 24;
 const FILE_HEADER: &str = "etcd-lab result\r\n";
 const FILE_LINE_CHARS: usize = 64;
 
@@ -144,23 +146,39 @@ impl Submission {
 
     /// Reads every code in a plain text. The list is never empty.
     pub fn read_all(text: &[u8]) -> Vec<Result<Submission, DecodeError>> {
+        let codes = envelope::normalise_code(text);
+        if !codes.contains(MARKER) {
+            return vec![Err(match text.strip_prefix(FILE_HEADER.trim_end().as_bytes()) {
+                Some(rest) if rest.trim_ascii().is_empty() => DecodeError::Truncated,
+                Some([b'\r' | b'\n', ..]) => DecodeError::Garbled,
+                _ => DecodeError::NotAResult,
+            })];
+        }
         if text.len() > FILE_BYTES_MAX {
             return vec![Err(DecodeError::TooLarge)];
         }
-        let read = |code: &str| {
-            let (mut submission, answers) = envelope::decode::<Submission, Vec<Vec<Answer>>>(code)?;
-            for (item, answers) in submission.items.iter_mut().zip(answers.unwrap_or_default()) {
-                item.answers = answers;
+
+        // Each character of `codes` as it was written, and whether it ends a word.
+        let words = text.split(|byte| !byte.is_ascii_alphanumeric());
+        let written = Vec::from_iter(
+            words.flat_map(|word| (1..).zip(word).map(|(at, byte)| (*byte, at == word.len()))),
+        );
+        let starts = codes.match_indices(MARKER).map(|(at, _)| at);
+        let read = |(start, code)| match Submission::from_code(code) {
+            Err(DecodeError::Altered) if !stands_alone(code, &written[start..]) => {
+                Err(DecodeError::Garbled)
             }
-            submission.is_valid().then_some(submission).ok_or(DecodeError::Altered)
+            result => result,
         };
-        let found: Vec<_> =
-            envelope::normalise_code(text).split(MARKER).skip(1).map(read).collect();
-        match found.is_empty() {
-            true if text.starts_with(FILE_HEADER.as_bytes()) => vec![Err(DecodeError::Altered)],
-            true => vec![Err(DecodeError::NotAResult)],
-            false => found,
+        starts.zip(codes.split(MARKER).skip(1)).map(read).collect()
+    }
+
+    fn from_code(code: &str) -> Result<Submission, DecodeError> {
+        let (mut submission, answers) = envelope::decode::<Submission, Vec<Vec<Answer>>>(code)?;
+        for (item, answers) in submission.items.iter_mut().zip(answers.unwrap_or_default()) {
+            item.answers = answers;
         }
+        submission.is_valid().then_some(submission).ok_or(DecodeError::Altered)
     }
 
     fn is_valid(&self) -> bool {
@@ -182,4 +200,19 @@ impl Submission {
             && self.items.len() == self.assignment.items.len()
             && self.items.iter().all(is_valid)
     }
+}
+
+/// Whether a code has its full length and no other text in it, so that only a change can explain a
+/// wrong checksum. `written` begins with its marker.
+fn stands_alone(code: &str, written: &[(u8, bool)]) -> bool {
+    let announced = envelope::announced_chars(code);
+    let own = &written[MARKER.len()..][..announced.unwrap_or(CODE_CHARS_MIN).min(code.len())];
+    let is_lower_case = written[0].0.is_ascii_lowercase();
+    let is_foreign = |(byte, _): &&(u8, bool)| {
+        b"0189".contains(byte)
+            || byte.is_ascii_alphabetic() && byte.is_ascii_lowercase() != is_lower_case
+    };
+
+    let ends_with_word = announced.is_none() || own.last().is_some_and(|(_, is_end)| *is_end);
+    ends_with_word && own.iter().filter(is_foreign).count() <= 1
 }

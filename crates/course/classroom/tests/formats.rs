@@ -160,7 +160,7 @@ fn bad_files_are_named_and_different_results_with_one_name_are_kept() {
         ("other again", Rejection::OtherAssignment(&other)),
         ("copy", Rejection::DuplicateOf("bo")),
         ("impossible", Rejection::Invalid(DecodeError::Altered)),
-        ("no marker", Rejection::Invalid(DecodeError::Altered)),
+        ("no marker", Rejection::Invalid(DecodeError::Garbled)),
         ("empty", Rejection::Invalid(DecodeError::NotAResult)),
         ("huge", Rejection::Invalid(DecodeError::TooLarge)),
     ];

@@ -115,13 +115,34 @@ fn markup_is_removed_but_plain_text_keeps_its_codes() {
     let entities: String = al.bytes().map(|byte| format!("&#{byte};")).collect();
     assert_eq!(read(entities.replace("&#69;", "&#x45;")), ["f: Al"]);
     let html = format!("<p>{}</p>", wrap(&al, 20, "<br>"));
-    assert_eq!(read(Vec::from_iter(html.encode_utf16().flat_map(u16::to_le_bytes))), ["f: Al"]);
+    assert_eq!(
+        read(Vec::from_iter(format!("\u{feff}{html}").encode_utf16().flat_map(u16::to_le_bytes))),
+        ["f: Al"]
+    );
     assert_eq!(read(&html[..60]), ["f: Truncated"]);
     assert_eq!(read(format!("<img src=\"{}\">{html}", "A".repeat(1 << 20))), ["f: Al"]);
     assert_eq!(read(format!("{html} <{bo}> a<b")), ["f #1: Al", "f #2: Bo"]);
     assert_eq!(read(format!("if a <b {}", wrap(&al, 4, "\n> "))), ["f: Al"]);
     assert_eq!(read(format!("From: Al <al@example.org>\nSubject: {al}")), ["f: Al"]);
     assert_eq!(read(format!("From Al {al}\nBo: {bo}")), ["f #1: Al", "f #2: Bo"]);
+}
+
+#[test]
+fn a_result_that_cannot_be_read_is_not_called_altered() {
+    let al = code("Al");
+    for width in 12..al.len() {
+        for line_end in ["\\par\n", "\\\n", "\\line\\fs24 ", "\\r\\n", "\\n"] {
+            assert_eq!(read(format!("{{\\rtf1 {}}}", wrap(&al, width, line_end))), ["f: Al"]);
+        }
+        for line_end in ["\n[10:31] Al: ", "\n09:18 "] {
+            assert_eq!(read(wrap(&al, width, line_end)), ["f: Garbled"], "{width} {line_end:?}");
+        }
+        let signature = "\n\nBest regards,\nAl from the second row".repeat(3);
+        let cut = &al[..width.min(al.len() - 4)];
+        assert_eq!(read(format!("{cut}{signature}")), ["f: Garbled"], "{width}");
+    }
+    assert_eq!(read("etcd-lab result\r\n"), ["f: Truncated"]);
+    assert_eq!(read(vec![0xff; 3 << 20]), ["f: NotAResult"]);
 }
 
 #[test]

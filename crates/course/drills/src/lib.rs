@@ -8,6 +8,7 @@
 mod choose;
 mod feedback;
 mod levels;
+pub mod linearizability;
 mod pattern;
 mod sets;
 mod strength;

@@ -1,9 +1,9 @@
 //! Evaluates a check against the facts, with a reason if it is not met.
 
 use host_query::{CheckContext, MemberFacts, ReasonKind, RemoteTerm, Value};
-use key_query::{KeyQuery, KeyQueryRange, KeyReply, NodeView, PairView, PairsView};
 use primitives::{Role, Status};
 use primitives::{Sentence, fill};
+use store_report::{KeyQuery, KeyQueryRange, KeyReply, NodeView, PairView, PairsView};
 
 use crate::differences::explain_missing_key;
 use crate::reasons::Reason;

@@ -25,8 +25,8 @@ mod tests;
 mod traffic;
 
 use host_query::{CheckContext, GoalView, RemoteTerm, Step, StepEvaluation, Value};
-use key_query::KeyQuery;
 use primitives::Micros;
+use store_report::KeyQuery;
 
 pub use board::is_met_on_board;
 use eval::Check;

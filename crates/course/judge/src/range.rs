@@ -1,6 +1,6 @@
 //! Key ranges: those that checks request, and those that roles permit.
 
-use key_query::{KeyQueryRange, PermissionView};
+use store_report::{KeyQueryRange, PermissionView};
 
 /// One key, with its value.
 pub(crate) fn single_key(key: &str) -> KeyQueryRange {

@@ -1,13 +1,13 @@
 //! Evaluates checks against a fixed fake cluster and host.
 
 use host_query::{CheckContext, CommandResult, Goal, MemberFacts, RemoteTerm, Step, Value};
-use key_query::{
-    AuthView, KeyQuery, KeyReply, KnownMember, LeaseView, NodeView, PairView, PairsView,
-    PermissionView,
-};
 use primitives::{Role, Status};
 use proptest::prelude::{Strategy, prop_oneof};
 use proptest::sample::select;
+use store_report::{
+    AuthView, KeyQuery, KeyReply, KnownMember, LeaseView, NodeView, PairView, PairsView,
+    PermissionView,
+};
 
 use crate::{Encryption, Etcd, EtcdSettings, FileKind, HostState, StepEvaluator};
 
@@ -167,7 +167,7 @@ impl HostState for FakeHost {
 /// The results of `look` on a small store.
 fn query_pairs(look: &KeyQuery) -> Vec<PairsView> {
     let stored = [("a/1", "Bob", 3, 2, 0), ("a/2", "", 5, 1, 77), ("b", "x y", 6, 1, 0)];
-    let range = |range: &key_query::KeyQueryRange| {
+    let range = |range: &store_report::KeyQueryRange| {
         let is_in = |key: &[u8]| match &range.range_end[..] {
             [] => key == range.key,
             [0] => key >= &range.key[..],

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use host_query::Value;
-use key_query::PairView;
+use store_report::PairView;
 
 use crate::Facts;
 use crate::eval::{count_value, lossy_string};

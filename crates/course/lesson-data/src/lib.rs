@@ -3,6 +3,9 @@
 //!
 //! Alternative and wrong solutions are left out, since only the native check needs them.
 
+pub mod library;
+pub mod story;
+
 use host_query::Step;
 use primitives::Micros;
 use serde::{Deserialize, Serialize};

@@ -317,8 +317,9 @@ fn compile_fixture(path: &str, text: &str, problems: &mut Problems) -> Option<St
             problems.add(path, number, "each line of a fixture must be a key, a tab and a value");
             continue;
         };
-        let quoted = |text: &str| format!("'{}'", text.replace('\'', "'\\''"));
-        let put = format!("etcdctl put -- {} {} > /dev/null\n", quoted(key), quoted(value));
+        // Every word is in quotes, as in the sessions that are stored with this script.
+        let [key, value] = [key, value].map(host_query::command_line::single_quote);
+        let put = format!("etcdctl put -- {key} {value} > /dev/null\n");
         script.push_str(&put);
     }
     (!script.is_empty()).then_some(script)

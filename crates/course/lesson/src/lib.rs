@@ -46,7 +46,7 @@ pub use practice::CATALOGUE_FILE;
 use practice::Guidance;
 pub use puzzles::compile_puzzle;
 pub use references::LabLink;
-pub use sources::Sources;
+pub use sources::{IMAGE_MB_MAX, Sources, is_image};
 pub use translations::TranslationReport;
 use validate::Problems;
 

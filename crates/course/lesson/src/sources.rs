@@ -8,7 +8,7 @@ use unicode_normalization::UnicodeNormalization;
 use crate::{Files, Problem, Unread};
 
 pub(crate) const IMAGE_TYPES: [&str; 6] = [".png", ".jpg", ".jpeg", ".gif", ".webp", ".svg"];
-const IMAGE_MB_MAX: usize = 5;
+pub const IMAGE_MB_MAX: usize = 5;
 pub(crate) const MANIFESTS: [&str; 4] = ["lesson.toml", "incident.toml", "exam.toml", "task.toml"];
 
 /// By path, as in [`Files`]. An error is reported only if a text refers to that image.
@@ -139,7 +139,7 @@ pub(crate) fn file_language(name: &str) -> Option<&str> {
     (parts.next().is_some_and(is_code) && parts.all(is_variant)).then_some(tag)
 }
 
-pub(crate) fn is_image(path: &str) -> bool {
+pub fn is_image(path: &str) -> bool {
     IMAGE_TYPES.iter().any(|suffix| path.to_ascii_lowercase().ends_with(suffix))
 }
 

@@ -23,7 +23,7 @@ const STARTUP_TIMEOUT: Duration = Duration::from_secs(20);
 #[test]
 #[ignore = "needs etcd, etcdctl"]
 fn files_interoperate_with_a_real_etcd() {
-    let lab = TestDir::new("travel");
+    let lab = TestDir::new();
     let member = lab.start_member("first");
     write_sample_data(&member);
     let saved = lab.path("saved.db");
@@ -64,7 +64,7 @@ fn files_interoperate_with_a_real_etcd() {
 #[test]
 #[ignore = "needs etcd, etcdctl"]
 fn a_file_of_ours_is_as_small_as_a_defragmented_one() {
-    let lab = TestDir::new("small");
+    let lab = TestDir::new();
     let member = lab.start_member("first");
     for round in 0..40 {
         let puts: String = (0..100).fold(String::new(), |mut puts, key| {
@@ -88,7 +88,7 @@ fn a_file_of_ours_is_as_small_as_a_defragmented_one() {
 #[test]
 #[ignore = "needs etcd, etcdctl"]
 fn real_etcd_rejects_the_same_invalid_files() {
-    let lab = TestDir::new("refuse");
+    let lab = TestDir::new();
     let path = lab.path("bad.db");
     let good = write_file(&crate::support::numbered_content(&[("key", 500)]));
     let mut both_rotten = good.clone();
@@ -185,22 +185,20 @@ fn run(command: &mut Command, input: &str) -> String {
 
 /// A temporary directory for real members, deleted on drop.
 struct TestDir {
-    dir: PathBuf,
+    dir: tempfile::TempDir,
 }
 
 impl TestDir {
-    fn new(name: &str) -> TestDir {
-        let dir = std::env::temp_dir().join(format!("etcd-lab-bolt-{}-{name}", std::process::id()));
-        fs::create_dir_all(&dir).expect("a folder");
-        TestDir { dir }
+    fn new() -> TestDir {
+        TestDir { dir: tempfile::tempdir().expect("a temporary directory") }
     }
 
     fn path(&self, name: &str) -> String {
-        self.dir.join(name).to_str().expect("a path in UTF-8").to_owned()
+        self.dir.path().join(name).to_str().expect("a path in UTF-8").to_owned()
     }
 
     fn start_member(&self, name: &str) -> Member {
-        Member::start(&self.dir.join(name), free_port(), free_port())
+        Member::start(&self.dir.path().join(name), free_port(), free_port())
     }
 
     /// A member that boots from a snapshot.
@@ -214,12 +212,6 @@ impl TestDir {
         command.args(["--data-dir", &dir, "--initial-cluster", &cluster]);
         run(command.args(["--initial-advertise-peer-urls", &url]), "");
         Member::start(Path::new(&dir), client, peer)
-    }
-}
-
-impl Drop for TestDir {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.dir);
     }
 }
 

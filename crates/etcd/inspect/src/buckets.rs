@@ -1,7 +1,7 @@
 //! Reads the cluster's state from the buckets other than `key`, after etcd's `storage/schema`.
 
-use inspect_report::{Alarm, Member, Name, Summary};
 use serde_json::Value;
+use store_report::snapshot::{Alarm, Member, Name, Summary};
 
 use crate::record::{parse_revision, visit_fields};
 

@@ -2,8 +2,8 @@
 //! file that is not a database.
 
 use bolt::raw::{BRANCH_FLAG, LEAF_FLAG, Meta, Page};
-use inspect_report::{Checksum, OpenError, Problem};
 use sha2::{Digest, Sha256};
+use store_report::snapshot::{Checksum, OpenError, Problem};
 
 use crate::reader::{Reader, SLICE_BYTES, Source};
 

@@ -27,7 +27,7 @@ pub use memory::MemoryFile;
 pub use query::{KeyDigest, Listing, Pair};
 pub use reader::Source;
 
-use inspect_report::{OpenError, Summary};
+use store_report::snapshot::{OpenError, Summary};
 
 /// The limit for an archive, for all its files together, and for the content of a pipe.
 pub const UNPACKED_BYTES_MAX: u64 = 1 << 30;

@@ -3,7 +3,7 @@
 use std::io::{self, Read};
 
 use bolt::raw::Meta;
-use inspect_report::OpenError;
+use store_report::snapshot::OpenError;
 
 use crate::Source;
 

@@ -3,9 +3,9 @@
 use std::cmp::Reverse;
 use std::ops::ControlFlow;
 
-use inspect_report::OpenError;
-use inspect_report::messages::{ListedKey, Revision};
 use sha2::{Digest, Sha256};
+use store_report::snapshot::OpenError;
+use store_report::snapshot::messages::{ListedKey, Revision};
 
 use crate::index::{Index, hash};
 use crate::record::{Record, elements};

@@ -1,6 +1,6 @@
 //! Reads ranges of the file through one buffer, merging neighbouring reads, and reports progress.
 
-use inspect_report::OpenError;
+use store_report::snapshot::OpenError;
 
 use crate::MemoryFile;
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use bolt::raw::{BUCKET_FLAG, Page};
-use inspect_report::{Checksum, OpenError, PageFault, Problem, Status, Summary};
+use store_report::snapshot::{Checksum, OpenError, PageFault, Problem, Status, Summary};
 
 use crate::index::Index;
 use crate::reader::{Reader, Source};

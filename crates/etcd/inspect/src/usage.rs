@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use inspect_report::{KeyUsage, Name, OpenError, PrefixUsage};
+use store_report::snapshot::{KeyUsage, Name, OpenError, PrefixUsage};
 
 use crate::{Database, Source};
 

@@ -1,7 +1,7 @@
 //! Visits the leaves of B+trees in file order, and keeps track of visited and damaged pages.
 
 use bolt::raw::{BRANCH_FLAG, BUCKET_HEADER_BYTES, FREELIST_FLAG, LEAF_FLAG, Page};
-use inspect_report::{OpenError, PageFault, Problem};
+use store_report::snapshot::{OpenError, PageFault, Problem};
 
 use crate::reader::{Reader, Source};
 use crate::record::elements;

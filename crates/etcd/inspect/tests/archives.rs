@@ -5,7 +5,7 @@ use std::io::Write;
 use flate2::write::{DeflateEncoder, GzEncoder};
 use flate2::{Compression, Crc};
 use inspect::{Database, MemoryFile, Source};
-use inspect_report::{Name, OpenError, Summary};
+use store_report::snapshot::{Name, OpenError, Summary};
 
 use crate::support::{Random, build_database, checked_summary, random_changes};
 

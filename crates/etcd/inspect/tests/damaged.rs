@@ -1,7 +1,7 @@
 //! Files that are damaged or are not databases: the cause is named, and the rest stays readable.
 
 use inspect::Database;
-use inspect_report::{OpenError, PageFault, Problem};
+use store_report::snapshot::{OpenError, PageFault, Problem};
 
 use crate::support::{Random, build_database, checked_summary, random_changes, with_checksum};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use inspect::{Database, Source};
-use inspect_report::{Checksum, Name, OpenError};
+use store_report::snapshot::{Checksum, Name, OpenError};
 
 use crate::support::{build_database, checked_summary, random_changes, with_checksum};
 

@@ -5,12 +5,11 @@
 use std::fs;
 use std::io::Write as _;
 use std::net::TcpListener;
-use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use inspect_report::{Checksum, Summary};
 use serde_json::Value;
+use store_report::snapshot::{Checksum, Summary};
 
 use crate::support::{Random, checked_summary};
 
@@ -48,7 +47,7 @@ fn the_status_and_the_estimates_agree_with_a_real_etcd() {
     assert!(compacted.space.free_bytes > full.space.history_bytes * 9 / 10);
     etcd.etcdctl("defrag", "");
     assert_near(full.compacted_bytes, &etcd.checked_snapshot());
-    let own = checked_summary(&fs::read(etcd.dir.join("data/member/snap/db")).unwrap());
+    let own = checked_summary(&fs::read(etcd.dir.path().join("data/member/snap/db")).unwrap());
     assert_eq!((own.checksum, own.keys, own.problems), (Checksum::Absent, 360, vec![]));
 }
 
@@ -56,16 +55,16 @@ fn the_status_and_the_estimates_agree_with_a_real_etcd() {
 struct Etcd {
     process: Child,
     url: String,
-    dir: PathBuf,
+    dir: tempfile::TempDir,
 }
 
 impl Etcd {
     fn start() -> Etcd {
         let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
         let [url, peer] = listeners.map(|it| format!("http://{}", it.local_addr().expect("bound")));
-        let dir = std::env::temp_dir().join(format!("etcd-lab-inspect-{}", std::process::id()));
+        let dir = tempfile::tempdir().expect("a temporary directory");
         let mut command = Command::new("etcd");
-        command.args(["--name", "r", "--data-dir"]).arg(dir.join("data"));
+        command.args(["--name", "r", "--data-dir"]).arg(dir.path().join("data"));
         command.args(["--listen-client-urls", &url, "--advertise-client-urls", &url]);
         command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
         command.args(["--initial-cluster", &format!("r={peer}")]).stderr(Stdio::null());
@@ -101,7 +100,8 @@ impl Etcd {
     /// Saves a snapshot and compares its summary with the real `snapshot status`.
     fn checked_snapshot(&self) -> Summary {
         self.etcdctl("snapshot save saved.db", "");
-        let summary = checked_summary(&fs::read(self.dir.join("saved.db")).expect("a snapshot"));
+        let summary =
+            checked_summary(&fs::read(self.dir.path().join("saved.db")).expect("a snapshot"));
         let status = |program| {
             self.command(program, "snapshot status saved.db -w json")
                 .current_dir(&self.dir)
@@ -119,6 +119,6 @@ impl Etcd {
 
 impl Drop for Etcd {
     fn drop(&mut self) {
-        let _ = (self.process.kill(), self.process.wait(), fs::remove_dir_all(&self.dir));
+        let _ = (self.process.kill(), self.process.wait());
     }
 }

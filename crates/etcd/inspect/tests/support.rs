@@ -1,8 +1,8 @@
 //! Builds small databases with our own writer.
 
 use inspect::Database;
-use inspect_report::Summary;
 use sha2::{Digest, Sha256};
+use store_report::snapshot::Summary;
 pub(crate) use test_support::XorShift64 as Random;
 
 /// A put, or with `None` a delete.

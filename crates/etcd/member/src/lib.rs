@@ -82,7 +82,6 @@ pub use member_config::{
     AutoCompaction, DiskFile, Join, KeyFiles, KeyUse, LogEvent, LogMessage, MemberBug,
     MemberConfig, MemberInfo, PeerConfig, ServerOptions, TlsInfo,
 };
-pub use mvcc_report as history;
 pub use offline::{
     Backup, CustomV2Content, FileHash, Migrated, Restore, Restored, Schema, backup, corrupt,
     disable_auth, find_custom_v2_content, hash_kv, live_keys, migrate, restore, snapshot_db,
@@ -95,6 +94,7 @@ pub use services::{gateway_error, gateway_method};
 pub use state::Membership;
 pub use state::files::defragmented;
 pub use status::{MemberStatus, StatusCell};
+pub use store_report::mvcc as history;
 pub use version::ClusterVersion;
 
 pub use primitives::Micros;

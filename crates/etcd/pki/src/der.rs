@@ -2,6 +2,11 @@
 //!
 //! Parsing is as strict as Go's `cryptobyte`: tags are one byte, and lengths are definite, minimal
 //! and within the input. Nothing is allocated based on a declared length.
+//!
+//! Crate `der` reads and writes the lengths. Its tags are not used, because it refuses those that it
+//! does not know, which Go accepts.
+
+use der::{Decode, Encode, Length, Reader as _, SliceReader};
 
 /// Malformed DER.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,23 +63,14 @@ impl<'a> Reader<'a> {
 
     /// The next element, with any tag.
     pub(crate) fn read_any(&mut self) -> Result<Element<'a>, InvalidDer> {
-        let [tag, first, rest @ ..] = self.bytes else { return Err(InvalidDer) };
+        let [tag, rest @ ..] = self.bytes else { return Err(InvalidDer) };
         if tag & 0x1f == 0x1f {
             return Err(InvalidDer);
         }
-        let (length, header) = match first {
-            0..=0x7f => (usize::from(*first), 2),
-            0x81..=0x84 => {
-                let count = usize::from(first & 0x7f);
-                let digits = rest.get(..count).ok_or(InvalidDer)?;
-                let length = digits.iter().fold(0u32, |length, b| length << 8 | u32::from(*b));
-                if length < 0x80 || digits[0] == 0 {
-                    return Err(InvalidDer);
-                }
-                (usize::try_from(length).map_err(|_| InvalidDer)?, 2 + count)
-            }
-            _ => return Err(InvalidDer),
-        };
+
+        let mut reader = SliceReader::new(rest).or(Err(InvalidDer))?;
+        let length = u32::from(Length::decode(&mut reader).or(Err(InvalidDer))?) as usize;
+        let header = 1 + u32::from(reader.position()) as usize;
         let end = header.checked_add(length).ok_or(InvalidDer)?;
         let raw = self.bytes.get(..end).ok_or(InvalidDer)?;
         self.bytes = &self.bytes[end..];
@@ -148,18 +144,9 @@ pub(crate) fn parse_unsigned(contents: &[u8]) -> Result<&[u8], InvalidDer> {
 
 /// Encodes an element.
 pub(crate) fn write(tag: u8, contents: &[u8]) -> Vec<u8> {
-    let length = contents.len();
-    let mut out = vec![tag];
-    if length < 0x80 {
-        out.push(length as u8);
-    } else {
-        let digits = (length as u32).to_be_bytes();
-        let skip = digits.iter().take_while(|byte| **byte == 0).count();
-        out.push(0x80 | (4 - skip) as u8);
-        out.extend_from_slice(&digits[skip..]);
-    }
-    out.extend_from_slice(contents);
-    out
+    let mut buffer = [0; 5];
+    let length = Length::new(contents.len() as u32).encode_to_slice(&mut buffer);
+    [&[tag], length.expect("a length has at most five bytes"), contents].concat()
 }
 
 /// Encodes a constructed element.

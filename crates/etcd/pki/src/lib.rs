@@ -15,7 +15,6 @@
 //! encryption of the connection. For real connections, [`native`] adds name constraints and leaves
 //! the signatures to its caller.
 
-mod bigint;
 mod certificate;
 mod crl;
 mod der;
@@ -34,6 +33,7 @@ mod name_constraints;
 pub mod native;
 pub mod pem;
 mod policies;
+mod primes;
 mod request;
 mod rsa;
 pub mod sessions;

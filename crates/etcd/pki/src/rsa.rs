@@ -1,15 +1,14 @@
 //! RSA signatures with PKCS #1 v1.5 padding, as used in certificates.
 //!
-//! Left out: more than two primes, other paddings, and encryption.
+//! Left out: more than two primes, other paddings, and encryption. Nothing is constant-time, which
+//! does not matter in a simulation.
 
+use num_bigint::BigUint;
 use sha2::{Digest as _, Sha256};
 
-use crate::bigint::{
-    self, BigUint, Modulus, decremented, from_bytes, inverse_of_small, next_prime, product,
-    to_bytes,
-};
 use crate::der::{self, InvalidDer, Reader};
 use crate::digest::Digest;
+use crate::primes::next_prime;
 
 /// Go rejects larger keys.
 const BITS_MAX: usize = 8_192;
@@ -43,14 +42,21 @@ impl RsaPublicKey {
 
     pub(crate) fn verify(&self, digest: Digest, message: &[u8], signature: &[u8]) -> bool {
         let length = self.modulus.len();
-        let number = from_bytes(&self.modulus);
-        let Some(modulus) = Modulus::new(&number).filter(|_| signature.len() == length) else {
+        let [modulus, exponent] =
+            [&self.modulus, &self.exponent].map(|it| BigUint::from_bytes_be(it));
+        if !is_modulus(&modulus) || signature.len() != length {
             return false;
-        };
-        let opened = to_bytes(&modulus.power(&from_bytes(signature), &from_bytes(&self.exponent)));
+        }
+
+        let opened = BigUint::from_bytes_be(signature).modpow(&exponent, &modulus).to_bytes_be();
         // The first byte is a zero.
         padded_digest(digest, message, length).is_some_and(|expected| opened == expected[1..])
     }
+}
+
+/// Whether the number is odd and more than 1.
+fn is_modulus(number: &BigUint) -> bool {
+    number.bit(0) && number.bits() > 1
 }
 
 /// The padded digest that is signed; `None` if the key is too short for it.
@@ -97,26 +103,28 @@ impl RsaPrivateKey {
             if let Some(last) = bytes.last_mut() {
                 *last |= 1;
             }
-            next_prime(&from_bytes(&bytes), EXPONENT)
+            next_prime(BigUint::from_bytes_be(&bytes), EXPONENT)
         };
         let (p, first) = prime(bits.div_ceil(2));
         let (mut q, mut second) = prime(bits / 2);
         while p == q {
             (q, second) = prime(bits / 2);
         }
+
         // By convention the larger prime comes first.
-        let primes = if p.iter().rev().ge(q.iter().rev()) { [p, q] } else { [q, p] };
-        let less = primes.each_ref().map(|prime| decremented(prime));
-        let exponents = less.each_ref().map(|less| inverse_of_small(EXPONENT, less));
-        let field = Modulus::new(&primes[0]);
-        // Fermat: a number's inverse is a power of it.
-        let coefficient =
-            field.map_or(Vec::new(), |field| field.power(&primes[1], &decremented(&less[0])));
-        let public = RsaPublicKey {
-            modulus: to_bytes(&product(&primes[0], &primes[1])),
-            exponent: to_bytes(&[EXPONENT]),
+        let primes = if p >= q { [p, q] } else { [q, p] };
+        let invert = |number: &BigUint, modulus: &BigUint| {
+            number.modinv(modulus).expect("the search for primes leaves no common factor")
         };
-        let exponent = inverse_of_small(EXPONENT, &product(&less[0], &less[1]));
+        let public_exponent = BigUint::from(EXPONENT);
+        let less = primes.each_ref().map(|prime| prime - 1_u32);
+        let exponent = invert(&public_exponent, &(&less[0] * &less[1]));
+        let exponents = less.each_ref().map(|less| &exponent % less);
+        let coefficient = invert(&primes[1], &primes[0]);
+        let public = RsaPublicKey {
+            modulus: (&primes[0] * &primes[1]).to_bytes_be(),
+            exponent: public_exponent.to_bytes_be(),
+        };
         (RsaPrivateKey { public, exponent, primes, exponents, coefficient }, [first, second])
     }
 
@@ -136,14 +144,14 @@ impl RsaPrivateKey {
             der::SEQUENCE,
             &parts.map(|digits| der::write_unsigned(&digits)),
         ))?;
-        let mut next = || next().map(|digits| from_bytes(&digits));
+        let mut next = || next().map(|digits| BigUint::from_bytes_be(&digits));
         let exponent = next()?;
         let primes = [next()?, next()?];
         let exponents = [next()?, next()?];
         let coefficient = next()?;
         reader.expect_end()?;
-        let is_whole = primes.iter().all(|prime| Modulus::new(prime).is_some())
-            && product(&primes[0], &primes[1]) == from_bytes(&public.modulus);
+        let is_whole = primes.iter().all(is_modulus)
+            && &primes[0] * &primes[1] == BigUint::from_bytes_be(&public.modulus);
         let key = RsaPrivateKey { public, exponent, primes, exponents, coefficient };
         if is_whole { Ok(key) } else { Err(InvalidDer) }
     }
@@ -151,7 +159,7 @@ impl RsaPrivateKey {
     /// The private components, in PKCS #1 order.
     pub(crate) fn private_components(&self) -> impl Iterator<Item = Vec<u8>> {
         let numbers = [&self.exponent].into_iter().chain(&self.primes).chain(&self.exponents);
-        numbers.chain([&self.coefficient]).map(|number| to_bytes(number))
+        numbers.chain([&self.coefficient]).map(BigUint::to_bytes_be)
     }
 
     pub(crate) fn to_der(&self) -> Vec<u8> {
@@ -167,15 +175,14 @@ impl RsaPrivateKey {
     pub(crate) fn sign(&self, digest: Digest, message: &[u8]) -> Vec<u8> {
         let length = self.public.modulus.len();
         let Some(padded) = padded_digest(digest, message, length) else { return Vec::new() };
-        let message = bigint::from_bytes(&padded);
+        let message = BigUint::from_bytes_be(&padded);
+
         // The Chinese remainder theorem makes this four times as fast.
-        let fields = self.primes.each_ref().map(|prime| Modulus::new(prime));
-        let [Some(first), Some(second)] = fields else { return Vec::new() };
-        let parts =
-            [first.power(&message, &self.exponents[0]), second.power(&message, &self.exponents[1])];
-        let times = first.scaled_difference(&parts[0], &parts[1], &self.coefficient);
-        let signature = bigint::multiply_add(&times, &self.primes[1], &parts[1]);
-        let bytes = to_bytes(&signature);
+        let [p, q] = &self.primes;
+        let modulo_p = message.modpow(&self.exponents[0], p);
+        let modulo_q = message.modpow(&self.exponents[1], q);
+        let times = (modulo_p + p - &modulo_q % p) * &self.coefficient % p;
+        let bytes = (times * q + modulo_q).to_bytes_be();
         [vec![0; length.saturating_sub(bytes.len())], bytes].concat()
     }
 }

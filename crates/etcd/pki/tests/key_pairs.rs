@@ -169,8 +169,8 @@ fn a_server_without_the_private_key_is_rejected() {
 #[ignore = "needs openssl"]
 #[allow(clippy::disallowed_methods)] // openssl reads real files
 fn openssl_parses_and_verifies_issued_certificates() {
-    let dir = std::env::temp_dir().join(format!("etcd-lab-pki-{}", std::process::id()));
-    std::fs::create_dir_all(&dir).unwrap();
+    let temporary = tempfile::tempdir().expect("a temporary directory");
+    let dir = temporary.path().to_owned();
     let openssl = |args: &[&str]| Command::new("openssl").args(args).current_dir(&dir).output();
 
     let (ca, _) = ca_and_alice();
@@ -197,7 +197,6 @@ fn openssl_parses_and_verifies_issued_certificates() {
     assert_eq!(text, "subject=CN = m1\nissuer=CN = ca\nnotAfter=Jan  1 00:00:00 2027 GMT\n");
     let public = ran(&["pkey", "-in", "m1.key", "-pubout"]);
     assert_eq!(ran(&["x509", "-in", "m1.crt", "-noout", "-pubkey"]), public);
-    std::fs::remove_dir_all(&dir).unwrap();
 }
 
 proptest! {

@@ -12,15 +12,15 @@ use std::pin::pin;
 use std::rc::Rc;
 
 use bytes::Bytes;
-use kube_report::storage::{KeyEvent, Lookup};
-use kube_report::{
-    CallerView, ObjectSummary, ServerView, Versions, WRITES_MAX, WriteKind, WriteView, is_lease,
-};
 use posix::Kernel;
 use primitives::Micros;
 use proto::etcdserverpb::compare::TargetUnion;
 use proto::etcdserverpb::request_op::Request as Operation;
 use proto::etcdserverpb::{TxnRequest, TxnResponse};
+use world_view::kubernetes::storage::{KeyEvent, Lookup};
+use world_view::kubernetes::{
+    CallerView, ObjectSummary, ServerView, Versions, WRITES_MAX, WriteKind, WriteView, is_lease,
+};
 
 use crate::authz::User;
 use crate::inspect::{decode_value, summarise};
@@ -44,7 +44,7 @@ pub(crate) struct Audit {
     /// They reach further back than `writes`.
     pub(crate) key_events: RefCell<VecDeque<KeyEvent>>,
     /// That of the API server that has started last.
-    pub(crate) etcd_client: RefCell<Option<kube_report::EtcdClient>>,
+    pub(crate) etcd_client: RefCell<Option<world_view::kubernetes::EtcdClient>>,
 }
 
 struct Record {

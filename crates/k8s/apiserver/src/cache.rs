@@ -10,11 +10,11 @@ use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 use bytes::Bytes;
-use kube_report::{WriteKind, WriteView};
 use posix::Notify;
 use proto::etcdserverpb::{RangeRequest, WatchResponse};
 use proto::mvccpb::KeyValue;
 use proto::mvccpb::event::EventType;
+use world_view::kubernetes::{WriteKind, WriteView};
 
 use crate::etcd::{Etcd, Failure, Watch, WatchError, prefix_end, with_deadline};
 use crate::storage::{Encoding, StoredObject};

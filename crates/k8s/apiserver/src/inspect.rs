@@ -1,8 +1,8 @@
 //! Decodes an etcd value for the value inspector: its byte layout and the object in it.
 
 use apimachinery::{json, kinds, protobuf, yaml};
-use key_query::{DecodedValue, ValueSegment};
-use kube_report::ObjectSummary;
+use store_report::{DecodedValue, ValueSegment};
+use world_view::kubernetes::ObjectSummary;
 
 use crate::encryption::provider_prefix_len;
 

@@ -58,8 +58,8 @@ mod tokens;
 mod unsupported;
 mod watches;
 
-use kube_report::{KubeQuery, KubeReply};
 use posix::{Kernel, Program};
+use world_view::kubernetes::{KubeQuery, KubeReply};
 
 pub use report::{ServerView, report, storage_report};
 

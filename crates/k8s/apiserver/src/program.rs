@@ -330,7 +330,7 @@ fn report_etcd_client(kernel: &dyn posix::Kernel, flags: &Flags) {
     ];
     let values = values.into_iter().filter(|it| !it.1.is_empty());
     let flags = values.flat_map(|(name, value)| [name.into(), value]).collect();
-    let client = kube_report::EtcdClient { machine: kernel.name().into(), flags };
+    let client = world_view::kubernetes::EtcdClient { machine: kernel.name().into(), flags };
     crate::audit::Audit::for_machine(kernel).etcd_client.replace(Some(client));
 }
 

@@ -5,9 +5,9 @@ use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
 use apimachinery::{ResourceExt, Value, yaml};
-use kube_report::control_plane::{ApiServerReport, Connection};
-use kube_report::storage::{CachedObject, StorageReport};
 use posix::{ByteString, Kernel};
+use world_view::kubernetes::control_plane::{ApiServerReport, Connection};
+use world_view::kubernetes::storage::{CachedObject, StorageReport};
 
 use crate::audit::Audit;
 use crate::cache::Cache;

@@ -11,12 +11,12 @@ use apimachinery::{ResourceExt, Value};
 use bytes::Bytes;
 use executor::TaskId;
 use golang::json::{Object, encode_array, encode_string};
-use kube_report::storage::Lookup;
 use posix::{IncomingCall, Kernel};
 use prost::Message;
 use proto::Code;
 use proto::http::{self, Header, Response};
 use sha2::{Digest, Sha256};
+use world_view::kubernetes::storage::Lookup;
 
 use crate::audit::RequestOrigin;
 use crate::authz::{self, Mode};

@@ -3,8 +3,8 @@
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
-use kube_report::control_plane::Connection;
 use posix::Kernel;
+use world_view::kubernetes::control_plane::Connection;
 
 /// How long a request may go unanswered before the connection counts as broken.
 const UNANSWERED_US: u64 = 3_000_000;

@@ -1,10 +1,10 @@
 //! The condition of each component, member, data directory and node.
 
-use kube_report::control_plane::{
-    CONTAINER_ROOTS, Component, KubeletReport, PodReport, PodState, RunState, Source,
-};
 use primitives::{Role, Sentence, Status, fill, plural, texts};
 use world_view::MemberView;
+use world_view::kubernetes::control_plane::{
+    CONTAINER_ROOTS, Component, KubeletReport, PodReport, PodState, RunState, Source,
+};
 
 use crate::{Health, Host, etcd, has_broken_connection};
 

@@ -1,7 +1,7 @@
 //! The state of etcd's members and of their data, as far as it matters to Kubernetes.
 
-use kube_report::control_plane::EmptyStart;
 use primitives::{Role, Status};
+use world_view::kubernetes::control_plane::EmptyStart;
 use world_view::{Frame, MemberView};
 
 use crate::Reports;

@@ -8,10 +8,10 @@ pub mod etcd;
 mod problem;
 mod reports;
 
-use kube_report::control_plane::{
+use timeline::facts::HostId;
+use world_view::kubernetes::control_plane::{
     Component, ComponentReport, DataDirReport, KubeletReport, MachineReport,
 };
-use timeline::facts::HostId;
 use world_view::{Frame, HostView, MACHINE_LOST_REASON, MemberView};
 
 pub use conditions::{Condition, Tone, count_keys, describe_pod};

@@ -3,9 +3,11 @@
 //! Causes come before their effects, so a stopped etcd is reported and not the API server that it
 //! takes down.
 
-use kube_report::control_plane::{CONTAINER_ROOTS, Component, ComponentReport, RunState};
 use primitives::{Sentence, fill, plural, texts};
 use timeline::facts::HostId;
+use world_view::kubernetes::control_plane::{
+    CONTAINER_ROOTS, Component, ComponentReport, RunState,
+};
 
 use crate::{Condition, Health, Tone, count_keys, describe_pod, etcd, has_broken_connection};
 

@@ -1,7 +1,7 @@
 //! Decodes the replies to the page's query about the control plane.
 
-use kube_report::KubeReply;
-use kube_report::control_plane::{ApiServerReport, DataDirReport, MachineReport};
+use world_view::kubernetes::KubeReply;
+use world_view::kubernetes::control_plane::{ApiServerReport, DataDirReport, MachineReport};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Reports {

@@ -9,8 +9,10 @@ use std::rc::{Rc, Weak};
 
 use apimachinery::{ResourceExt, Value};
 use host_query::{Manifest, StaticPods};
-use kube_report::control_plane::{KubeletReport, PODS_MAX, PodReport, PodState, RunState, Source};
 use posix::{ContainerRoot, Kernel};
+use world_view::kubernetes::control_plane::{
+    KubeletReport, PODS_MAX, PodReport, PodState, RunState, Source,
+};
 
 use crate::containers::{Container, Runtime, State};
 use crate::manifests::{ManifestFile, pod_on_disk};

@@ -4,7 +4,7 @@
 use host_query::command_line;
 use primitives::Micros;
 use timeline::facts::{Run, TypedLine};
-use why::inspection::FailureKind;
+use why_data::inspection::FailureKind;
 
 use crate::machines::{
     API_SERVER, ETCD, Finding, Machines, Program, clients, data, kubeadm, oversights, peers,

@@ -1,10 +1,10 @@
 //! Explains the [`Problem`] that the Kubernetes headline shows, and the workloads that are not ready.
 
 use kube_health::{Health, Problem, Reports, Subject};
-use kube_report::control_plane::{Component, Connection, RunState};
-use kube_report::storage::CachedObject;
 use primitives::Status;
 use timeline::facts::{Facts, HostId, Member, MemberIndex, MemberState};
+use world_view::kubernetes::control_plane::{Component, Connection, RunState};
+use world_view::kubernetes::storage::CachedObject;
 use world_view::{Frame, HostView, LinkView, MACHINE_LOST_REASON, MemberView, PeerView};
 
 use crate::kubectl::{Query, root};

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use primitives::Micros;
 use timeline::facts::MemberIndex;
-use why::inspection::Restored;
 use why::keys::{KeyVersion, may_be_outdated, tell_last_change};
+use why_data::inspection::Restored;
 
 use crate::machines::{Finding, Machines, Program, data, identity, restores};
 use crate::{Diagnosis, Values, code, fill, quote, say};

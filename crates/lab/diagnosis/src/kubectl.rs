@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use kube_report::storage::Lookup;
 use timeline::facts::{Answer, Call, Connection, MemberIndex, Request, Run};
-use why::Effect;
 use why::model::{Hypothesis, Model, faults_between};
 use why::request::{ClientMark, failed_calls, is_handshake};
 use why::unavailable::can_connect;
+use why_data::Effect;
+use world_view::kubernetes::storage::Lookup;
 
 use crate::history::{self, History, Wanted};
 use crate::machines::routes::{self, API_SERVER_FLAGS, KUBECTL_FLAGS};

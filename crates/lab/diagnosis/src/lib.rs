@@ -27,8 +27,9 @@ use causes::{Cause, mentions};
 pub use output::answer;
 use primitives::{fill, texts};
 use why::draft::{Draft, Probe};
-use why::markup::{code, quote};
-use why::{Explanation, Facts, LineNote, LinkState, ProcessState, Question, Sentence, Tone, say};
+use why::{Facts, ProcessState, Sentence, say};
+use why_data::markup::{code, quote};
+use why_data::{Explanation, LineNote, LinkState, Question, Tone};
 
 use machines::Machines;
 use telling::Diagnosis;

@@ -17,7 +17,7 @@ pub fn answer(words: &[String], facts: &[u8], inspections: Vec<Vec<u8>>) -> Resu
     Ok(if flags.is_empty() {
         explanation.to_string()
     } else {
-        why::markup::unescape(&to_json(&explanation).to_string())
+        why_data::markup::unescape(&to_json(&explanation).to_string())
     })
 }
 

@@ -4,8 +4,8 @@ use std::cell::RefMut;
 use std::ops::{Deref, DerefMut};
 
 use timeline::facts::{Call, Fault, FaultKind, HostId, MemberIndex, Run};
-use why::Exhibit;
 use why::draft::{Diagnoser, Draft};
+use why_data::Exhibit;
 
 use crate::machines::{Finding, Fix, Machines, Plan, Program, links, peers, pending, services};
 use crate::{LinkState, code, fill};

@@ -1,27 +1,19 @@
 //! The protocol between the page and the conductor, as plain data.
 //!
 //! The page sends [`ToLab`] and the conductor answers with [`FromLab`], both as postcard bytes in
-//! one transferred `ArrayBuffer`. A [`Frame`] holds all the data needed to draw one moment. This
+//! one transferred `ArrayBuffer`. A [`world_view::Frame`] holds all the data needed to draw one moment. This
 //! crate does not depend on the lab, so `ui.wasm` contains none of the lab's code.
-//!
-//! The messages carry the plain data of lower layers, which this crate re-exports for the page.
 
 mod load;
 mod message;
 pub mod session;
 
-pub use board;
-pub use host_query::*;
-pub use key_query::*;
-pub use kube_report::{self as kubernetes, control_plane};
-pub use lesson_data::*;
 pub use load::LoadKind;
 pub use message::{FromLab, OpeningScript, ToLab};
-pub use primitives::*;
-pub use session_input::*;
-pub use world_view::*;
 
+use primitives::Micros;
 use serde::{Deserialize, Serialize};
+use world_view::CallView;
 
 /// The cluster's state when a command ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,11 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::session::{self, Seek, SessionInput};
-use crate::{
-    Action, CommandEnd, Completion, Frame, KeyQuery, KeyReply, LoadKind, Measurement,
-    SessionOptions, Step, StepEvaluation, WorkerReport,
-};
+use crate::session::{self, Seek};
+use crate::{CommandEnd, LoadKind, Measurement, WorkerReport};
+use host_query::{Completion, Step, StepEvaluation};
+use session_input::{Action, SessionInput, SessionOptions};
+use store_report::{KeyQuery, KeyReply};
+use world_view::Frame;
 
 /// From the page to the conductor. `call` comes back in the answer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -98,7 +99,7 @@ pub enum ToLab {
     EvaluateStep {
         call: u64,
     },
-    /// A [`crate::kubernetes::KubeQuery`] to every machine. Answered with [`FromLab::Kubernetes`].
+    /// A [`world_view::kubernetes::KubeQuery`] to every machine. Answered with [`FromLab::Kubernetes`].
     /// Never an input.
     Kubernetes {
         call: u64,
@@ -108,7 +109,7 @@ pub enum ToLab {
     Editor {
         host: String,
         edit: u64,
-        request: crate::editor::Request,
+        request: session_input::editor::Request,
     },
     /// Like [`ToLab::Start`], but goes straight to a moment. [`FromLab::Ready`] follows the arrival.
     Resume {
@@ -162,7 +163,7 @@ pub enum ToLab {
     /// Pauses at this time, whatever the speed and the time controls do until then. `None` or a
     /// seek cancels that. It has no answer.
     StopAt {
-        time_us: Option<crate::Micros>,
+        time_us: Option<primitives::Micros>,
     },
     /// While it is on, time runs at full speed, but only from a request for a frame until a line has
     /// ended or a second has passed. It has no answer.
@@ -245,12 +246,12 @@ pub enum FromLab {
     /// A tip about that call's command. It is not part of the tool's output.
     Hint {
         call: u64,
-        tip: crate::Tip,
+        tip: host_query::Tip,
     },
     /// Precedes that call's [`FromLab::Done`] if there is something to report.
     LineReport {
         call: u64,
-        report: crate::LineReport,
+        report: host_query::LineReport,
     },
     /// Ctrl-D was pressed at the prompt of a login. The page enters `exit` in its place, so that
     /// the output has a line, and so that `ctrl-d` in stored sessions keeps its effect.
@@ -275,7 +276,7 @@ pub enum FromLab {
         call: u64,
         judged: Result<StepEvaluation, String>,
     },
-    /// Each machine's reply: a [`crate::kubernetes::KubeReply`], or empty.
+    /// Each machine's reply: a [`world_view::kubernetes::KubeReply`], or empty.
     Kubernetes {
         call: u64,
         told: Vec<Vec<u8>>,
@@ -284,7 +285,7 @@ pub enum FromLab {
     Editor {
         call: u64,
         edit: u64,
-        event: crate::editor::Event,
+        event: session_input::editor::Event,
     },
     Session(session::Event),
     Timeline {

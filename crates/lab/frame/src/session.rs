@@ -1,15 +1,18 @@
 //! The messages that record and replay a session's inputs.
 //!
-//! The page owns the [`SessionLog`] of each branch. The conductor knows nothing about branches: it
+//! The page owns the [`session_input::SessionLog`] of each branch. The conductor knows nothing about branches: it
 //! is given a list of inputs and a [`Moment`] in it, and gets there as fast as it can. None of
 //! these types is a stored format.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-pub use session_input::{DIRECT_HOST, LineResult, Moment, RecordedInput, SessionInput, SessionLog};
+use session_input::{LineResult, Moment, RecordedInput, SessionInput};
 
-use crate::{FromLab, HostView, Micros, Step};
+use crate::FromLab;
+use host_query::Step;
+use primitives::Micros;
+use world_view::HostView;
 
 /// A request to go to a moment and pause there. Playing on from there applies the remaining inputs
 /// at their times, until the user enters a new one.

@@ -5,10 +5,10 @@ use std::rc::Rc;
 
 use client_go::ClientStatus;
 use cluster::{DATABASE, count_keys};
-use kube_report::control_plane::{
+use posix::{Kernel, Kind, Proc};
+use world_view::kubernetes::control_plane::{
     Component, ComponentReport, Connection, KubeletReport, MachineReport, RunState, Source,
 };
-use posix::{Kernel, Kind, Proc};
 
 /// How long a new API server may take to connect before etcd counts as unreachable.
 const CONNECT_TIMEOUT_US: u64 = 2_000_000;

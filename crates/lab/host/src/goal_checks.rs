@@ -170,8 +170,8 @@ impl HostState for HostFiles<'_> {
     #[cfg(feature = "kubernetes")]
     fn kubelet_pods(&self) -> Option<Vec<String>> {
         let mut kubelets = kubelet::kubelets(self.kernel).into_iter();
-        let running =
-            kubelets.find(|it| it.state == kube_report::control_plane::RunState::Running)?;
+        let running = kubelets
+            .find(|it| it.state == world_view::kubernetes::control_plane::RunState::Running)?;
         Some(running.pods.into_iter().map(|pod| pod.name).collect())
     }
 

@@ -150,7 +150,7 @@ impl Host {
         if self.options.has_kubernetes
             && let Ok(question) = primitives::decode(question)
         {
-            use kube_report::{KubeQuery, KubeReply};
+            use world_view::kubernetes::{KubeQuery, KubeReply};
             if question == KubeQuery::ControlPlane {
                 return primitives::encode(&KubeReply::ControlPlane(self.machine_report()));
             }
@@ -172,7 +172,7 @@ impl Host {
     }
 
     #[cfg(feature = "kubernetes")]
-    fn machine_report(&self) -> kube_report::control_plane::MachineReport {
+    fn machine_report(&self) -> world_view::kubernetes::control_plane::MachineReport {
         crate::control_plane::machine_report(&*self.machine.kernel(), &self.init.service_states())
     }
 

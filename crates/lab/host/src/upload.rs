@@ -31,7 +31,10 @@ pub(crate) fn start(console: &Console, exec: u64, name: String, content: Option<
     console.machine.spawn(async move {
         let (text, code) = match upload(&kernel, &cwd, &name, content).await {
             Ok(text) => (text, 0),
-            Err(error) => (format!("upload: {}: {error}\n", sanitise_name(name.as_bytes())), 1),
+            Err(error) => {
+                let name = sanitise_name(name.as_bytes());
+                (format!("upload: {name}: {}\n", posix::limits::explain(error)), 1)
+            }
         };
         machine.push_output(HostOutput::Print { exec, stderr: code != 0, text: text.into() });
         machine.push_output(HostOutput::Done { exec, code });

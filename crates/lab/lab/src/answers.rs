@@ -69,7 +69,8 @@ impl Answers {
 
     /// Forgets the page's calls for a seek. Running lines continue under the calls of `call_of`.
     pub fn rewind(&mut self, call_of: impl Fn(u64) -> u64) {
-        let execs = frame::collect_ordered(self.execs.keys().map(|exec| (*exec, call_of(*exec))));
+        let execs =
+            primitives::collect_ordered(self.execs.keys().map(|exec| (*exec, call_of(*exec))));
         let last = self.last.map(|(exec, _)| (exec, call_of(exec)));
         *self = Answers { execs, last, ..Answers::default() };
     }

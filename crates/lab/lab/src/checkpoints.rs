@@ -4,9 +4,8 @@
 //! A checkpoint is identified by its moment and a hash of the options and inputs before it. It
 //! therefore serves every branch with that prefix, and the cache needs no notion of branches.
 
-use frame::SessionOptions;
-use frame::session::{Moment, RecordedInput};
 use serde::{Deserialize, Serialize};
+use session_input::{Moment, RecordedInput, SessionOptions};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 use crate::Micros;
@@ -34,7 +33,7 @@ pub struct Lineage {
 
 impl Lineage {
     pub fn new(options: &SessionOptions, inputs: &[RecordedInput]) -> Lineage {
-        let hashes = vec![xxh3_64(&frame::encode(options))];
+        let hashes = vec![xxh3_64(&primitives::encode(options))];
         let mut lineage = Lineage { hashes, times_us: Vec::new() };
         inputs.iter().for_each(|input| lineage.push(input));
         lineage
@@ -42,7 +41,7 @@ impl Lineage {
 
     pub fn push(&mut self, input: &RecordedInput) {
         let before = self.hashes[self.times_us.len()];
-        self.hashes.push(xxh3_64_with_seed(&frame::encode(input), before));
+        self.hashes.push(xxh3_64_with_seed(&primitives::encode(input), before));
         self.times_us.push(input.time_us);
     }
 
@@ -186,7 +185,7 @@ impl Checkpoints {
 
 #[cfg(test)]
 mod tests {
-    use frame::session::SessionInput;
+    use session_input::SessionInput;
 
     use super::*;
 

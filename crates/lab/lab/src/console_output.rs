@@ -1,8 +1,9 @@
 //! Turns the consoles' outputs into the session's events, and records the result of each line.
 
 use cluster::{ActorId, HostOutput, Prompt};
-use frame::editor::{Event, Reply};
-use frame::{CommandEnd, LineReport, ShellPrompt};
+use frame::CommandEnd;
+use host_query::{LineReport, ShellPrompt};
+use session_input::editor::{Event, Reply};
 
 use crate::consoles::{ConsoleId, entry_of};
 use crate::{Lab, LabEvent};

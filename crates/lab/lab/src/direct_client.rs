@@ -1,12 +1,12 @@
 //! Sends the story's `etcdctl put` and `etcdctl get` without a shell; see
-//! [`frame::session::DIRECT_HOST`].
+//! [`session_input::DIRECT_HOST`].
 //!
 //! It shares the first machine's actor, so its messages have the same delays as etcdctl's. It prints
 //! nothing and does not reconnect. `tests/tests/story.rs` compares its runs with those of etcdctl.
 
 use bytes::Bytes;
 use cluster::{Actor, Console, HostInput, HostOutput};
-use frame::{Answer, Client, ErrorKind, Observation, Program, Request, TypedLine};
+use host_query::{Answer, Client, ErrorKind, Observation, Program, Request, TypedLine};
 use prost::Message;
 use proto::etcdserverpb::{PutRequest, RangeRequest};
 use proto::{Code, Metadata, method};

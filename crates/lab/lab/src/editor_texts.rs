@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use frame::editor::Request;
-use frame::session::SessionInput;
+use session_input::SessionInput;
+use session_input::editor::Request;
 use xxhash_rust::xxh3::xxh3_64;
 
 #[derive(Default)]

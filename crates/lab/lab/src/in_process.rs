@@ -4,9 +4,10 @@ use crate::console_output::KEPT_OUTPUT_BYTES;
 use std::sync::Arc;
 
 use cluster::{Batch, HostReply, Turn, run_member};
-use frame::session::SessionLog;
-use frame::{Completion, KeyQuery, KeyReply};
+use host_query::Completion;
 use member::{Input, Member, MemberStatus, TokenProvider};
+use session_input::SessionLog;
+use store_report::{KeyQuery, KeyReply};
 
 use crate::{Lab, LabEvent, Micros, stepping};
 

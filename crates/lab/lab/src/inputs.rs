@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster::HostInput;
-use frame::session::{DIRECT_HOST, LineResult, RecordedInput, SessionInput, SessionLog};
-use frame::{Action, Role};
+use primitives::Role;
+use session_input::{Action, DIRECT_HOST, LineResult, RecordedInput, SessionInput, SessionLog};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::consoles::{ConsoleId, Handover};

@@ -1,11 +1,13 @@
 //! One session of the lab: the world, its hosts, and the pacing of time.
 //!
-//! This is the only pure crate that the front ends call. [`Lab`] is the session. [`InProcess`] runs
-//! it with all members in the caller's process, and crate `lab-wasm` runs it with one worker per
-//! member. A run is fully determined by its options and the user's inputs ([`RecordedInput`]),
+//! [`Lab`] is the session. [`InProcess`] runs it with all members in the caller's process, and crate
+//! `lab-wasm` runs it with one worker per member.
+//!
+//! A run is fully determined by its options and the user's inputs ([`RecordedInput`]),
 //! which [`Lab::trace_hash`] verifies.
 //!
-//! Module `step` runs the steps of lessons. Not in this crate: memory images, branches and links.
+//! Module `step` runs the steps of lessons. Not in this crate: memory images, branches, links and
+//! the fault simulation.
 //!
 //! # Example
 //!
@@ -23,17 +25,11 @@
 //! ```
 
 pub mod answers;
-#[cfg(feature = "host")]
-mod case_pki;
 pub mod checkpoints;
 mod clients;
-#[cfg(feature = "host")]
-mod conform;
 mod console_output;
 mod consoles;
 mod direct_client;
-#[cfg(feature = "host")]
-mod drills;
 mod editor_texts;
 mod in_process;
 mod inputs;
@@ -44,8 +40,6 @@ mod pace;
 pub mod page_server;
 mod script;
 mod session;
-#[cfg(feature = "host")]
-mod sim;
 mod step;
 pub mod stepping;
 mod typing;
@@ -55,17 +49,7 @@ pub use cluster::{
     ActorTrace, Batch, DiskTally, HostAnswer, InjectedBug, LabError, LabErrorKind, MemberAnswer,
     Micros, NetworkOptions, Turn, Window, WorldOptions, run_member,
 };
-#[cfg(feature = "host")]
-pub use conform::{CaseOutcome, CasePlan, known_difference, run_case};
-#[cfg(feature = "host")]
-pub use drills::{
-    DrillCase, attempt_drill, begin_drill, built_in_drills, check_drill, format_unmet_goals,
-};
-pub use frame::session::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
-pub use frame::{
-    Action, CommandEnd, Frame, KeyQuery, KeyQueryRange, KeyReply, LoadKind, Measurement,
-    ProcessAction, SessionOptions, Speed, StepTarget,
-};
+pub use frame::{CommandEnd, LoadKind, Measurement};
 pub use in_process::InProcess;
 pub use inputs::Applied;
 pub use load::{
@@ -76,8 +60,10 @@ pub use member::{Input, Member, MemberBug, MemberStatus, Output};
 pub use pace::Pace;
 pub use script::{Script, ScriptLine, parse_time_us};
 pub use session::{EPOCH_US, Lab, LabConfig, LabEvent};
-#[cfg(feature = "host")]
-pub use sim::{SimOptions, SimReport, fault_schedule, simulate, simulate_scene};
+pub use session_input::{Action, ProcessAction, SessionOptions, Speed, StepTarget};
+pub use session_input::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
+pub use store_report::{KeyQuery, KeyQueryRange, KeyReply};
+pub use world_view::Frame;
 
 /// Makes the examples of the manual doctests.
 #[cfg(doctest)]

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use cluster::{Console, HostOptions, World};
-use frame::{MachineOptions, SessionOptions};
 use proto::Profile;
+use session_input::{MachineOptions, SessionOptions};
 
 /// Where `ssh` finds a machine.
 const SSH_PORT: u16 = 22;
@@ -24,7 +24,9 @@ fn etc_files(own: &MachineOptions, all: &[MachineOptions]) -> BTreeMap<String, B
     let line = |machine: &MachineOptions| format!("{}\t{}\n", machine.address, machine.name);
     let hosts = format!("127.0.0.1\tlocalhost\n\n{}", all.iter().map(line).collect::<String>());
     let files = [("/etc/hosts", hosts), ("/etc/hostname", format!("{}\n", own.name))];
-    frame::collect_ordered(files.into_iter().map(|(path, text)| (path.to_string(), text.into())))
+    primitives::collect_ordered(
+        files.into_iter().map(|(path, text)| (path.to_string(), text.into())),
+    )
 }
 
 /// Puts the session's machines into the world.

@@ -1,13 +1,14 @@
 //! Plays manual mode without a page, and decides puzzles.
 
-use cluster::{Actor, Console, HostInput, HostOutput, HostQuery, HostReply, Prompt};
-use frame::board::{
+use board::{
     Board, BoardMember, Command, GroupAction, MemberAction, Move, Offer, Payoff, PlayedMove,
     Property, Puzzle, Refusal, Verdict,
 };
-use frame::session::{SessionInput, SessionLog};
-use frame::{Goal, Role, Step};
+use cluster::{Actor, Console, HostInput, HostOutput, HostQuery, HostReply, Prompt};
+use host_query::{Goal, Step};
 use judge::is_met_on_board;
+use primitives::Role;
+use session_input::{SessionInput, SessionLog};
 
 use crate::{InProcess, Lab, LabConfig, Micros};
 
@@ -39,7 +40,7 @@ impl Console for NoConsole {
 }
 
 impl Game {
-    /// Plays the inputs of a [`frame::board::session_log`], in a session without a console.
+    /// Plays the inputs of a [`board::session_log`], in a session without a console.
     ///
     /// # Errors
     /// The options are invalid, or an input is refused.

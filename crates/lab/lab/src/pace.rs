@@ -6,8 +6,8 @@
 //! [`Speed::Auto`] slows down while messages other than heartbeats are in flight. A `sleep`, a
 //! watch or a leaderless cluster runs in real time until such a message is sent.
 
-use frame::Speed;
 use serde::{Deserialize, Serialize};
+use session_input::Speed;
 
 use crate::Micros;
 

@@ -3,12 +3,13 @@
 //! A new message that needs only the session is answered here. Any other gets a required method of
 //! [`PageServer`], so that neither server can overlook it.
 
-use frame::board::{COMMAND_US, Command, Refusal};
-use frame::session::{CheckpointReport, Seek, SessionInput};
-use frame::{
-    Action, CommandEnd, FromLab, KeyQuery, LoadKind, ProcessAction, Step, ToLab, WorkerReport,
-};
+use board::{COMMAND_US, Command, Refusal};
+use frame::session::{CheckpointReport, Seek};
+use frame::{CommandEnd, FromLab, LoadKind, ToLab, WorkerReport};
+use host_query::Step;
 use member::history;
+use session_input::{Action, ProcessAction, SessionInput};
+use store_report::KeyQuery;
 
 use crate::answers::Answers;
 use crate::{Applied, Lab, manual};
@@ -81,7 +82,7 @@ pub trait PageServer {
                 self.send(&FromLab::Kubernetes { call, told: replies });
             }
             ToLab::Timeline { call, question } => {
-                match frame::decode(&question) {
+                match primitives::decode(&question) {
                     Ok(timeline::Query::History(query)) => {
                         return self.on_history_query(call, &query);
                     }
@@ -120,7 +121,8 @@ pub trait PageServer {
             }
             ToLab::ProvePuzzle { call, puzzle } => {
                 let (lab, _) = self.session();
-                let result = frame::decode(&puzzle).and_then(|it| manual::prove(lab, &it, |_| ()));
+                let result =
+                    primitives::decode(&puzzle).and_then(|it| manual::prove(lab, &it, |_| ()));
                 self.send(&FromLab::Acted { call, result: result.map(|_| String::new()) });
             }
         }

@@ -1,6 +1,6 @@
 //! The session: builds the world and hosts from the options, and reports their output.
 
-use frame::LineReport;
+use host_query::LineReport;
 use std::collections::BTreeMap;
 
 use cluster::LabErrorKind::{InvalidMachine, InvalidMemberCount, UnknownHost, UnknownRelease};
@@ -8,12 +8,13 @@ use cluster::{
     Console, HostAnswer, HostInput, HostOptions, HostOutput, HostQuery, HostReply, LabError,
     MemberAnswer, Prompt, Window, World, WorldEvent, WorldOptions, run_host,
 };
-use frame::{
-    Action, CommandEnd, Frame, HostView, KeyReply, MEMBERS_MAX, ProcessAction, SessionOptions,
-};
+use frame::CommandEnd;
 #[cfg(feature = "host")]
 use host::Host;
 use member::{MemberConfig, MemberStatus, PeerConfig, Profile};
+use session_input::{Action, MEMBERS_MAX, ProcessAction, SessionOptions};
+use store_report::KeyReply;
+use world_view::{Frame, HostView};
 
 use crate::clients::SimulatedClients;
 use crate::consoles::{ConsoleId, ConsoleTracker};
@@ -83,7 +84,7 @@ pub enum LabEvent {
     },
     Hint {
         exec: u64,
-        tip: frame::Tip,
+        tip: host_query::Tip,
     },
     Profile {
         profile: String,
@@ -91,7 +92,7 @@ pub enum LabEvent {
     Editor {
         exec: u64,
         edit: u64,
-        event: frame::editor::Event,
+        event: session_input::editor::Event,
     },
     Download {
         exec: u64,
@@ -406,7 +407,7 @@ impl Lab {
         Some(machine.console.as_ref())
     }
 
-    /// Asks every machine a [`frame::kubernetes::KubeQuery`], and gives their answers. The
+    /// Asks every machine a [`world_view::kubernetes::KubeQuery`], and gives their answers. The
     /// answers about the control plane are followed by the members' data directories.
     pub fn ask_kubernetes(&self, question: &[u8]) -> Vec<Vec<u8>> {
         let query =
@@ -415,8 +416,11 @@ impl Lab {
                 _ => Vec::new(),
             };
         let mut answers: Vec<Vec<u8>> = self.machines.iter().map(query).collect();
-        if matches!(frame::decode(question), Ok(frame::kubernetes::KubeQuery::ControlPlane)) {
-            answers.push(frame::encode(&self.world.data_dir_reports()));
+        if matches!(
+            primitives::decode(question),
+            Ok(world_view::kubernetes::KubeQuery::ControlPlane)
+        ) {
+            answers.push(primitives::encode(&self.world.data_dir_reports()));
         }
         answers
     }
@@ -482,7 +486,7 @@ impl Lab {
 
     /// Answers a query of crate `timeline`.
     pub fn ask_timeline(&self, question: &[u8]) -> Vec<u8> {
-        if frame::decode(question) != Ok(timeline::Query::Diagnosis) {
+        if primitives::decode(question) != Ok(timeline::Query::Diagnosis) {
             return self.world.ask_timeline(question);
         }
         let inspect = |machine: &Machine| match machine.console.ask(HostQuery::Inspect) {

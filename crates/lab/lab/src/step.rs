@@ -4,11 +4,12 @@
 use std::collections::BTreeMap;
 
 use cluster::{HostQuery, HostReply};
-use frame::{
-    CheckContext, ClientEvent, ClientTally, CommandResult, KeyQuery, KeyReply, Micros,
-    RESULT_BEGINNING_BYTES, RESULT_BYTES_MAX, RESULTS_BYTES_MAX, RemoteTerm, Step, StepEvaluation,
-    Value,
+use host_query::{
+    CheckContext, ClientEvent, ClientTally, CommandResult, RESULT_BEGINNING_BYTES,
+    RESULT_BYTES_MAX, RESULTS_BYTES_MAX, RemoteTerm, Step, StepEvaluation, Value,
 };
+use primitives::Micros;
+use store_report::{KeyQuery, KeyReply};
 
 use crate::console_output::decode_lossy;
 use crate::{InProcess, Lab};

@@ -1,8 +1,8 @@
 //! When a single step (`lab step`) ends. The caller runs event by event and checks here after each.
 
 use cluster::{RaftState, Window, World};
-use frame::StepTarget;
 use member::Input;
+use session_input::StepTarget;
 
 use crate::{Lab, Micros};
 

@@ -4,7 +4,8 @@
 //! `lab hold`, `lab run` and `lab step` pause time as they do in the page. There the user resumes
 //! before typing, whereas here the next line resumes.
 
-use frame::{Action, CONTROL_KEY_DELAY_US, CTRL_C, CTRL_D, LINGER_US, StepTarget};
+use lesson_data::{CONTROL_KEY_DELAY_US, CTRL_C, CTRL_D, LINGER_US};
+use session_input::{Action, StepTarget};
 
 use crate::stepping::{self, STEP_US_MAX};
 use crate::{InProcess, LabEvent, Micros};

@@ -1,6 +1,6 @@
 //! Tab completion in a session with keys, leases, users and files.
 
-use frame::Completion;
+use host_query::Completion;
 use lab::{InProcess, Lab, SessionOptions};
 
 const UNTIL_US: u64 = 60_000_000;

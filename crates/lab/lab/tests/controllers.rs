@@ -1,6 +1,6 @@
 //! The behaviour of controllers over time in a kubeadm cluster.
 
-use frame::kubernetes::WriteView;
+use world_view::kubernetes::WriteView;
 
 use crate::kubeadm::{ETCDCTL, MANIFESTS, Session};
 

@@ -84,7 +84,7 @@ fn a_corrupt_or_missing_wal_fails_the_start_with_etcds_error() {
         let members = session.lab().frame(&session.statuses(), 0).members;
         (members[1].status, members[1].reason.clone())
     };
-    let no_id_crash = (frame::Status::Crashed, "cannot use none as id".to_string());
+    let no_id_crash = (primitives::Status::Crashed, "cannot use none as id".to_string());
     assert_eq!(crashed(&mut session), no_id_crash);
     // Every further start fails in the same way.
     assert_prints(&mut session, "lab start m2; sleep 1", "");

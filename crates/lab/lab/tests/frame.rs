@@ -1,7 +1,8 @@
 //! The clusters and members in the frames of real sessions.
 
-use frame::{Frame, MemberView, SessionOptions};
 use lab::{InProcess, Lab};
+use session_input::SessionOptions;
+use world_view::{Frame, MemberView};
 
 fn session() -> InProcess {
     let mut run =

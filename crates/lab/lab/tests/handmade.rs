@@ -50,8 +50,8 @@ pub(crate) fn run(lines: &[&str]) -> String {
 #[ignore = "needs openssl"]
 #[allow(clippy::disallowed_methods)] // openssl reads real files
 fn the_real_openssl_takes_what_the_lab_makes_and_reads_the_same_in_it() {
-    let dir = std::env::temp_dir().join(format!("etcd-lab-handmade-{}", std::process::id()));
-    std::fs::create_dir_all(&dir).expect("a directory");
+    let temporary = tempfile::tempdir().expect("a temporary directory");
+    let dir = temporary.path().to_owned();
     let openssl = |words: &[&str]| {
         let mut command = Command::new("openssl");
         command.args(words).current_dir(&dir).stdin(Stdio::null()).output()
@@ -89,7 +89,6 @@ fn the_real_openssl_takes_what_the_lab_makes_and_reads_the_same_in_it() {
         assert_eq!(ran(&["x509", "-in", &file, "-noout", "-pubkey"]), public, "{name}");
     }
     assert_lines_eq(&run(&[&script]), &expected);
-    std::fs::remove_dir_all(&dir).expect("it was there");
 }
 
 /// Compares line by line, as the first difference is easier to read than two long texts.

@@ -436,7 +436,7 @@ fn a_correction_keeps_the_users_value() {
     for round in 0..60 {
         let part = |_| parts[random.below(parts.len() as u64) as usize];
         let value = format!("v{}", String::from_iter((0..4).map(part)));
-        let typed = frame::command_line::quote_text(&value);
+        let typed = host_query::command_line::quote_text(&value);
         let line = match round % 6 {
             0 => format!("etcdctl --endpoints 127.0.0.1:2379, 127.0.0.1:22379 put k {typed}"),
             1 => format!("etcdctl put k {typed} \u{2013}prev-kv --oops"),

@@ -1,7 +1,7 @@
 //! A key query shows all of the cluster's stored state and has no effect that an actor can observe.
 
-use frame::{KeyQuery, KeyQueryRange};
 use lab::{InProcess, Lab, SessionOptions};
+use store_report::{KeyQuery, KeyQueryRange};
 
 const UNTIL_US: u64 = 60_000_000;
 

@@ -1,9 +1,9 @@
 //! Inspecting, breaking, repairing and restoring a kubeadm control plane, in the scene `kubeadm`.
 
-use frame::MachineOptions;
-use frame::kubernetes::{KubeQuery, KubeReply, WriteView};
 use host::{Host, HostOptions};
 use lab::{InProcess, Lab, LabEvent, SessionOptions, WorldOptions};
+use session_input::MachineOptions;
+use world_view::kubernetes::{KubeQuery, KubeReply, WriteView};
 
 const SCENE: &str = include_str!("../../../../lessons/scenes/kubeadm.toml");
 pub(crate) const ETCDCTL: &str = "kubectl exec etcd-controlplane -n kube-system -- etcdctl \
@@ -91,8 +91,8 @@ impl Session {
 
     /// The writes of each API server in turn.
     pub(crate) fn writes(&self) -> Vec<WriteView> {
-        let replies = self.0.lab().ask_kubernetes(&frame::encode(&KubeQuery::Server));
-        let of_server = |replies: &Vec<u8>| match frame::decode(replies) {
+        let replies = self.0.lab().ask_kubernetes(&primitives::encode(&KubeQuery::Server));
+        let of_server = |replies: &Vec<u8>| match primitives::decode(replies) {
             Ok(KubeReply::Server(view)) => view.writes,
             _ => Vec::new(),
         };

@@ -4,7 +4,7 @@ use lab::{InProcess, Lab, SessionOptions};
 
 /// Three machines with a member each, and a client; `a` is written.
 fn three_member_session() -> InProcess {
-    let machine = |name: String, last: u32| frame::MachineOptions {
+    let machine = |name: String, last: u32| session_input::MachineOptions {
         name,
         address: format!("10.240.0.{last}"),
         has_etcd: true,
@@ -55,7 +55,7 @@ fn run_on(session: &mut InProcess, host: &str, line: &str) -> String {
 }
 
 fn losses(session: &InProcess) -> Vec<String> {
-    session.lab().world().losses().iter().map(frame::Loss::text).collect()
+    session.lab().world().losses().iter().map(world_view::Loss::text).collect()
 }
 
 #[test]

@@ -4,7 +4,7 @@ use lab::{InProcess, Lab, LabEvent, SessionOptions};
 
 /// A client and controllers, with a person at the client.
 pub(crate) fn session(controllers: u32) -> InProcess {
-    let machine = |name: String, last: u32| frame::MachineOptions {
+    let machine = |name: String, last: u32| session_input::MachineOptions {
         name,
         address: format!("10.240.0.{last}"),
         has_etcd: true,

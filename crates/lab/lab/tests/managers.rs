@@ -107,7 +107,7 @@ for n in $(seq 60); do {kubectl} get replicasets -o name | grep web && break; sl
     session.run_ok("lab heal; sleep 30");
     let mut writes = session.writes();
     writes.retain(|write| write.program == MANAGER);
-    let of_first = |write: &&frame::kubernetes::WriteView| write.machine == "controlplane";
+    let of_first = |write: &&world_view::kubernetes::WriteView| write.machine == "controlplane";
     let last = writes.iter().filter(of_first).map(|write| write.written_us).max();
     let next = writes.iter().filter(|write| !of_first(write)).map(|write| write.written_us).min();
     let last = last.expect("it has led");

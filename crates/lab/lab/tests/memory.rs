@@ -3,7 +3,7 @@
 use std::alloc::{GlobalAlloc, Layout};
 use std::cell::Cell;
 
-use lab::{SimOptions, simulate};
+use fault_sim::{SimOptions, simulate};
 use mimalloc::MiMalloc;
 
 thread_local! {

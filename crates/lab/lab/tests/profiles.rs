@@ -6,10 +6,10 @@ use proto::Profile;
 
 #[test]
 fn the_page_offers_the_profiles_that_there_are() {
-    assert_eq!(frame::PROFILES, Profile::ALL.map(Profile::minor_version));
+    assert_eq!(session_input::PROFILES, Profile::ALL.map(Profile::minor_version));
     let compared = Profile::ALL.into_iter().filter(|profile| profile.is_compared());
     let compared: Vec<_> = compared.map(Profile::minor_version).collect();
-    assert_eq!(compared, frame::PROFILES_COMPARED);
+    assert_eq!(compared, session_input::PROFILES_COMPARED);
 }
 
 /// Runs `lab profile WORD`. Returns the status, the output and the requested profile.

@@ -40,23 +40,6 @@ fn program_path(name: &str) -> PathBuf {
     sibling.unwrap_or_else(|| name.into())
 }
 
-/// A temporary directory that is removed on drop.
-struct TempDir(PathBuf);
-
-impl TempDir {
-    fn new(name: &str) -> TempDir {
-        let path = std::env::temp_dir().join(format!("etcd-lab-{name}-{}", std::process::id()));
-        std::fs::create_dir_all(&path).expect("a folder");
-        TempDir(path)
-    }
-}
-
-impl Drop for TempDir {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_dir_all(&self.0);
-    }
-}
-
 /// A real member's process, which is killed on drop.
 struct Member(Child);
 
@@ -80,14 +63,14 @@ fn run_etcdctl(dir: &Path, words: &[&str]) -> Output {
 #[test]
 #[ignore = "needs etcd, etcdctl"]
 fn real_members_take_certificates_that_were_made_in_the_lab() {
-    let dir = TempDir::new("real-tls");
+    let dir = tempfile::tempdir().expect("a temporary directory");
     let clock = format!("date -s @{}", now_s() - 60);
     let show = format!("for f in {}; do echo \"== $f\"; cat $f; done", FILES.join(" "));
     let printed = run(&[&clock, CREATE_CERTIFICATES, &show]);
     for part in printed.split("== ").skip(1) {
         let (name, text) = part.split_once('\n').expect("a file");
         assert!(text.starts_with("-----BEGIN "), "{name}: {text}");
-        std::fs::write(dir.0.join(name), text).expect("a file");
+        std::fs::write(dir.path().join(name), text).expect("a file");
     }
     let held = [(); 4].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port"));
     let ports = held.each_ref().map(|port| port.local_addr().expect("an address").port());
@@ -109,8 +92,8 @@ fn real_members_take_certificates_that_were_made_in_the_lab() {
             command.arg(format!("--{side}trusted-ca-file=both.pem"));
             command.arg(format!("--{side}client-cert-auth"));
         }
-        let log = std::fs::File::create(dir.0.join(format!("{name}.log"))).expect("a file");
-        command.current_dir(&dir.0).stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
+        let log = std::fs::File::create(dir.path().join(format!("{name}.log"))).expect("a file");
+        command.current_dir(dir.path()).stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
         Member(command.spawn().expect("it ran before"))
     };
     let _members = [start("m1", ports[0], ports[1]), start("m2", ports[2], ports[3])];
@@ -119,22 +102,22 @@ fn real_members_take_certificates_that_were_made_in_the_lab() {
     let known = [&trusted[..], &["--cert=client.pem", "--key=client-key.pem"]].concat();
     let is_healthy = |_: &u32| {
         std::thread::sleep(Duration::from_millis(250));
-        run_etcdctl(&dir.0, &[&known[..], &["endpoint", "health"]].concat()).status.success()
+        run_etcdctl(dir.path(), &[&known[..], &["endpoint", "health"]].concat()).status.success()
     };
-    let log = |name: &str| std::fs::read_to_string(dir.0.join(name)).unwrap_or_default();
+    let log = |name: &str| std::fs::read_to_string(dir.path().join(name)).unwrap_or_default();
     let both = || format!("{}\n{}", log("m1.log"), log("m2.log"));
     assert!((0..TRIES_MAX).any(|at| is_healthy(&at)), "{}", both());
-    let put = run_etcdctl(&dir.0, &[&known[..], &["put", "a", "1"]].concat());
+    let put = run_etcdctl(dir.path(), &[&known[..], &["put", "a", "1"]].concat());
     assert_eq!(String::from_utf8_lossy(&put.stdout), "OK\n", "{}", both());
     // A client without a certificate is refused.
     let anonymous = [&trusted[..], &["--command-timeout=1s", "put", "a", "2"]].concat();
-    assert!(!run_etcdctl(&dir.0, &anonymous).status.success());
+    assert!(!run_etcdctl(dir.path(), &anonymous).status.success());
 }
 
 #[test]
 #[ignore = "needs openssl"]
 fn members_of_the_lab_take_certificates_of_the_real_openssl_and_cfssl() {
-    let dir = TempDir::new("real-openssl");
+    let dir = tempfile::tempdir().expect("a temporary directory");
     let script = "set -e
         for ca in ca1 ca2; do
             openssl req -x509 -newkey rsa:2048 -nodes -keyout $ca-key.pem -subj /CN=$ca -days 9 -out $ca.pem
@@ -154,12 +137,12 @@ fn members_of_the_lab_take_certificates_of_the_real_openssl_and_cfssl() {
                 cfssljson -bare m2
         fi
         cat ca1.pem ca2.pem > both.pem";
-    let created = Command::new("sh").args(["-c", script]).current_dir(&dir.0).output();
+    let created = Command::new("sh").args(["-c", script]).current_dir(dir.path()).output();
     let created = created.expect("a shell");
     assert!(created.status.success(), "{}", String::from_utf8_lossy(&created.stderr));
     let mut write = format!("date -s @{}\n", now_s() + 60);
     for name in FILES {
-        let text = std::fs::read_to_string(dir.0.join(name)).expect(name);
+        let text = std::fs::read_to_string(dir.path().join(name)).expect(name);
         write += &format!("cat > {name} <<END\n{text}END\n");
     }
     let start = r#"

@@ -1,7 +1,8 @@
 //! The checks `received`, `etcdctl` and `given`, on real sessions.
 
-use frame::{Goal, MachineOptions, Step};
+use host_query::{Goal, Step};
 use lab::{InProcess, Lab, SessionOptions};
+use session_input::MachineOptions;
 use test_support::XorShift64;
 
 fn start(options: SessionOptions) -> InProcess {

@@ -1,10 +1,10 @@
 //! The writes that one command causes in Kubernetes, and tab completion for it, in the scene
 //! `api-server`.
 
-use frame::Completion;
-use frame::kubernetes::{KubeQuery, KubeReply, ServerView, WriteKind, WriteView};
 use host::{Host, HostOptions};
+use host_query::Completion;
 use lab::{InProcess, Lab, SessionOptions, WorldOptions};
+use world_view::kubernetes::{KubeQuery, KubeReply, ServerView, WriteKind, WriteView};
 
 pub(crate) const SCENE: &str = include_str!("../../../../lessons/scenes/api-server.toml");
 const UNTIL_US: u64 = 120_000_000;
@@ -45,8 +45,8 @@ pub(crate) fn session_from_scene(scene: &str) -> InProcess {
 }
 
 pub(crate) fn server_view(session: &InProcess) -> ServerView {
-    let replies = session.lab().ask_kubernetes(&frame::encode(&KubeQuery::Server));
-    match frame::decode(&replies[0]) {
+    let replies = session.lab().ask_kubernetes(&primitives::encode(&KubeQuery::Server));
+    match primitives::decode(&replies[0]) {
         Ok(KubeReply::Server(view)) => view,
         other => panic!("no API server: {other:?}"),
     }

@@ -32,7 +32,7 @@ fn a_refused_input_has_a_cause_and_is_not_recorded() {
         ("lose client", LabErrorKind::UnsupportedAction),
     ] {
         let words: Vec<String> = line.split(' ').map(String::from).collect();
-        let action = frame::parse_lab_words(&words).unwrap();
+        let action = session_input::parse_lab_words(&words).unwrap();
         let error = lab.try_act(&action).unwrap_err();
         assert_eq!(error.kind, cause, "{line}");
     }

@@ -14,7 +14,6 @@ mod profiles;
 mod real_certificates;
 mod received;
 mod rust_api;
-mod services;
 mod terminal;
 mod tls;
 mod typing;

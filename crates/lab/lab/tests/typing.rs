@@ -1,7 +1,7 @@
 //! Lines entered as a user would, and the checks on running programs: watchers, events, output,
 //! processes and member progress.
 
-use frame::{Goal, Step};
+use host_query::{Goal, Step};
 use lab::{InProcess, Lab, SessionOptions};
 
 fn session() -> InProcess {

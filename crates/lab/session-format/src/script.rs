@@ -6,13 +6,14 @@
 
 use std::collections::BTreeMap;
 
+use host_query::command_line::quote;
 use lesson_data::Scene;
 use primitives::Micros;
 use session_input::editor::Request;
 use session_input::{RecordedInput, SessionInput, SessionLog};
 
 use crate::shell::{
-    comment_out, format_here_document, is_comment, is_incomplete, is_simple_command, quote_word,
+    comment_out, format_here_document, is_comment, is_incomplete, is_simple_command,
 };
 use crate::uploads::without_uploads;
 use crate::write::FIRST_TERMINAL;
@@ -258,7 +259,7 @@ impl Command {
             let write = if program.len() < words.len() { "sudo tee > /dev/null" } else { "cat >" };
             let save = |(name, content): &(String, String)| {
                 let opened = program.last().copied().unwrap_or_default();
-                let path = if name.is_empty() { opened.into() } else { quote_word(name) };
+                let path = if name.is_empty() { opened.into() } else { quote(name) };
                 format!("\n{write} {path} {}", format_here_document(content))
             };
             return comment_out(text) + &self.saves.iter().map(save).collect::<String>();
@@ -290,7 +291,7 @@ impl Command {
             text = if is_simple_command(&text) && !has_assignment {
                 format!("timeout {limit} {text}")
             } else {
-                format!("timeout {limit} bash -c {}", quote_word(&text))
+                format!("timeout {limit} bash -c {}", quote(&text))
             };
         }
         match (self.stdin.is_empty(), is_simple_command(&text)) {
@@ -339,13 +340,13 @@ fn wrap_for_shell(shells: &mut Vec<Shell>, command: &Command, text: &str) -> Opt
     }
     let whole = match &shell.user {
         Some(user) => {
-            format!("sudo su - {} -s /bin/bash -c {}", quote_word(user), quote_word(&whole))
+            format!("sudo su - {} -s /bin/bash -c {}", quote(user), quote(&whole))
         }
         None if shell.machine.is_none() => format!("(cd; {whole}\n)"),
         None => whole,
     };
     Some(match &shell.machine {
-        Some(machine) => format!("ssh {} {}", quote_word(machine), quote_word(&whole)),
+        Some(machine) => format!("ssh {} {}", quote(machine), quote(&whole)),
         None => whole,
     })
 }
@@ -429,7 +430,7 @@ fn format_header(log: &SessionLog, scene: Option<&Scene>) -> String {
     }
     for input in &log.inputs {
         if let SessionInput::Upload { name, .. } = &input.what {
-            flags += &format!(" --copy-in {}", quote_word(name));
+            flags += &format!(" --copy-in {}", quote(name));
         }
     }
     let mut text =

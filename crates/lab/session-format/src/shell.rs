@@ -14,15 +14,6 @@ pub(crate) fn comment_out(text: &str) -> String {
     text.lines().map(|line| format!("# {line}")).collect::<Vec<_>>().join("\n")
 }
 
-pub(crate) fn quote_word(text: &str) -> String {
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./@:".contains(&byte);
-    if !text.is_empty() && text.bytes().all(is_plain) {
-        text.into()
-    } else {
-        format!("'{}'", text.replace('\'', "'\\''"))
-    }
-}
-
 pub(crate) fn format_here_document(text: &str) -> String {
     let mut end = String::from("EOF");
     while text.lines().any(|line| line == end) {

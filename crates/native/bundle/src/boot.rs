@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
-use draw::story::{Place, STORIES};
+use lesson_data::story::{Place, STORIES};
 use publish::Indexes;
 use serde_json::{Map, Value, json};
 use site::names::short_hash;

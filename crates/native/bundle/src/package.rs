@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::{Cursor, Write};
 use std::path::Path;
 
 use anyhow::{Context, Result};
@@ -12,7 +11,6 @@ use serde_json::{Value, json};
 use site::names::sha256;
 use xtask::package::{PLATFORMS, Platform, VERSION};
 use xtask::workspace::files_below;
-use zip::write::SimpleFileOptions;
 
 use crate::assets::Files;
 use crate::compress::gzip;
@@ -124,12 +122,7 @@ fn build_wheel(root: &Path, platform: Platform, program: &[u8], notices: &[u8]) 
     });
     let record: String = rows.chain([info("RECORD") + ",,\n"]).collect();
     files.insert(info("RECORD"), record.into());
-    let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
-    for (name, bytes) in &files {
-        zip.start_file(name, SimpleFileOptions::default().unix_permissions(file_mode(name)))?;
-        zip.write_all(bytes)?;
-    }
-    Ok(zip.finish()?.into_inner())
+    Ok(zip_files::write(files.iter().map(|(name, bytes)| (&name[..], &bytes[..], file_mode(name)))))
 }
 
 fn build_tar_gz(dir: &str, files: &Files) -> Result<Vec<u8>> {
@@ -194,12 +187,17 @@ mod tests {
                 let paths: Vec<_> = programs.map(|it| it.path().unwrap().into_owned()).collect();
                 assert_eq!(paths, [Path::new(dir).join(platform.program_name())]);
             }
-            let wheel = Cursor::new(&packages[&platform.wheel_file()]);
-            let mut wheel = zip::ZipArchive::new(wheel).unwrap();
+            let wheel = rawzip::ZipArchive::from_slice(&packages[&platform.wheel_file()]).unwrap();
+            let mode = |name: String| {
+                let entry = wheel
+                    .entries()
+                    .flatten()
+                    .find(|it| it.file_path().as_bytes() == name.as_bytes());
+                entry.map(|it| it.mode().value())
+            };
             let script = format!("etcd_lab-{VERSION}.data/scripts/{}", platform.program_name());
-            assert_eq!(wheel.by_name(&script).unwrap().unix_mode(), Some(0o100755));
-            let name = format!("etcd_lab-{VERSION}.dist-info/{}", notices::FILE);
-            assert!(wheel.by_name(&name).is_ok());
+            assert_eq!(mode(script), Some(0o100755));
+            assert!(mode(format!("etcd_lab-{VERSION}.dist-info/{}", notices::FILE)).is_some());
             assert_eq!(packages.contains_key("Containerfile"), stem.contains("musl"));
         }
     }

@@ -37,7 +37,7 @@ pub(crate) fn build_tables(root: &Path) -> Result<Files> {
         sources.push(Source::read(root, &root.join(name))?);
     }
     let pseudo = extract_texts(&sources).into_keys().map(|english| {
-        let other = draw::pseudo_localise(&english);
+        let other = primitives::pseudo_localise(&english);
         (english, other)
     });
     let mut tables = Files::from([build_table(PSEUDO, &pseudo.collect())]);

@@ -5,40 +5,41 @@
 use std::time::Instant;
 
 use anyhow::{Error, Result};
-use clap::{Arg, ArgMatches, Command};
 use lab::{InProcess, LOAD_VALUE_BYTES, Lab, Load, LoadKind, SessionOptions};
 
-use crate::args;
+use crate::args::OptionKind;
 use crate::output::{Progress, outln};
-use crate::session::LEADER_TIMEOUT_US;
+use prover::session::LEADER_TIMEOUT_US;
 
 /// The number of revisions whose memory use is measured.
 const REVISIONS: u64 = 100_000;
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 Examples:
   etcd-lab bench
   etcd-lab bench --seconds 5 put 100";
 
-pub(crate) fn command() -> Command {
-    args::command("bench", "Measure the lab's throughput on this computer")
-        .args([
-            Arg::new("load")
-                .value_name("LOAD")
-                .requires("in-flight")
-                .help("Run only this load: put, get, serializable-get, txn or watch"),
-            Arg::new("in-flight").value_name("IN_FLIGHT").help("Number of concurrent requests"),
-            args::number_option("seconds", "Duration of each measurement").default_value("2"),
-            args::members_option(),
-        ])
-        .after_help(EXAMPLES)
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Run only this load: put, get, serializable-get, txn or watch
+    #[arg(requires = "in_flight")]
+    load: Option<String>,
+    /// Number of concurrent requests
+    in_flight: Option<String>,
+    /// Duration of each measurement
+    #[arg(long, number(), default_value_t = 2)]
+    seconds: u64,
+    /// Number of etcd members, 1 to 7
+    #[arg(long, value_name = "N", default_value_t = 3)]
+    members: u32,
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let chosen = [args::values(matches, "load"), args::values(matches, "in-flight")].concat();
+pub(crate) fn run(args: &Args) -> Result<u8> {
+    let chosen = Vec::from_iter(args.load.iter().chain(&args.in_flight).cloned());
     let loads = LoadKind::chosen(&chosen).map_err(Error::msg)?;
-    let seconds = args::required_value::<u64>(matches, "seconds") as f64;
-    let members: u32 = args::required_value(matches, "members");
+    let seconds = args.seconds as f64;
+    let members = args.members;
+
     let build = if cfg!(debug_assertions) { "debug" } else { "release" };
     outln!(
         "etcd-lab bench: {} in one process, {build} build, {LOAD_VALUE_BYTES} B values,",

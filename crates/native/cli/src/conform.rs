@@ -5,36 +5,34 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
-use clap::{Arg, ArgMatches, Command, ValueHint};
-use lab::{CaseOutcome, known_difference, run_case};
+use prover::recordings::{CaseOutcome, known_difference, run_case};
 
-use crate::args;
+use crate::args::OptionKind;
 use crate::output::{Progress, out, outln};
+use clap::ValueHint;
 
 /// The cases that are known to differ, one per line, each with the reason.
 const KNOWN_DIFFERENCES: &str = include_str!("../../../../tests/conformance/known-differences.txt");
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 Examples:
   etcd-lab conform recordings/
   etcd-lab conform --profile 3.6 recordings/put.trycmd";
 
-pub(crate) fn command() -> Command {
-    let paths = Arg::new("paths").value_name("PATH").num_args(1..).required(true);
-    let paths = paths.action(clap::ArgAction::Append).value_hint(ValueHint::AnyPath);
-    args::command("conform", "Replay transcripts of real etcd and compare the output")
-        .arg(paths.help("A .trycmd file, or a directory to search for them"))
-        .arg(
-            args::profile_option("etcd release to compare with")
-                .default_value(frame::DEFAULT_PROFILE),
-        )
-        .after_help(EXAMPLES)
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// A .trycmd file, or a directory to search for them
+    #[arg(value_name = "PATH", required = true, value_hint = ValueHint::AnyPath)]
+    paths: Vec<String>,
+    /// etcd release to compare with
+    #[arg(long, profile(), default_value = session_input::DEFAULT_PROFILE)]
+    profile: String,
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let profile = &args::required_value::<String>(matches, "profile");
+pub(crate) fn run(args: &Args) -> Result<u8> {
+    let profile = &args.profile;
     let mut cases = Vec::new();
-    for path in &args::values(matches, "paths") {
+    for path in &args.paths {
         let before = cases.len();
         collect_transcripts(Path::new(path), &mut cases).with_context(|| path.to_string())?;
         if cases.len() == before {

@@ -13,7 +13,7 @@ const TEXT_BYTES_MAX: usize = 16 << 20;
 #[derive(Debug)]
 pub(crate) struct NotText {
     name: String,
-    cause: frame::text::Misencoded,
+    cause: primitives::text::Misencoded,
 }
 
 impl std::fmt::Display for NotText {
@@ -48,7 +48,7 @@ pub(crate) fn read_text(path: Option<&Path>) -> Result<String> {
         Some(path) => read_file(path, TEXT_BYTES_MAX),
         None => read_bounded(&name, std::io::stdin(), TEXT_BYTES_MAX),
     };
-    frame::text::decode(&bytes?).map_err(|cause| Error::new(NotText { name, cause }))
+    primitives::text::decode(&bytes?).map_err(|cause| Error::new(NotText { name, cause }))
 }
 
 fn too_large_error(name: &str, bytes_max: usize) -> Error {

@@ -9,14 +9,14 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Error, Result, bail};
 use apimachinery::recovery::{ENCRYPTED_PREFIX, Recovered, is_secret};
-use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, value_parser};
+use draw::snapshot;
 use draw::wording::{ellipsise, format_bytes};
-use draw::{Language, snapshot};
 use inspect::{Database, KeyDigest, MemoryFile, Source, UNPACKED_BYTES_MAX};
-use inspect_report::{Name, OpenError, Summary};
+use primitives::Language;
+use store_report::snapshot::{Name, OpenError, Summary};
 
-use crate::args;
 use crate::output::{Progress, errln, out, outln, write_stdout};
+use clap::{ArgGroup, value_parser};
 
 /// The file name that stands for standard input.
 const STDIN: &str = "-";
@@ -30,7 +30,7 @@ const KEY_CHARS_MAX: usize = 200;
 /// The lines of `--keys` in one write.
 const BATCH_LINES: usize = 1000;
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 It reads files of etcd 3.3 to 3.7 and never changes them. Only --value prints a value,
 and a Secret only with --reveal.
 The database can be in a gzip, zip or tar archive. An archive or a pipe is limited to 1 GiB unpacked.
@@ -48,57 +48,54 @@ Examples:
   diff <(etcd-lab inspect monday.db.gz --keys) <(etcd-lab inspect tuesday.db.gz --keys)
   etcd-lab inspect backup.zip --value /registry/configmaps/shop/settings --yaml";
 
-pub(crate) fn command() -> Command {
-    let flag = |name: &'static str, help: &'static str| {
-        Arg::new(name).long(name).action(ArgAction::SetTrue).help(help)
-    };
-    let file = Arg::new("file").value_name("FILE").required(true).help(
-        "A snapshot, a member's member/snap/db, or an archive with either; - for standard input",
-    );
-    let value =
-        args::option("value", "KEY", "Print the last value of a key, even of a deleted one");
-    let revision =
-        args::option("revision", "N", "With --value, the last value up to this revision");
-    let value_options = [
-        revision.value_parser(value_parser!(i64).range(1..)),
-        flag("yaml", "With --value, decode a Kubernetes object"),
-    ];
-    args::command("inspect", "Show what fills a real etcd snapshot or database file")
-        .arg(file.value_parser(value_parser!(PathBuf)))
-        .arg(flag("json", "Print the summary as JSON"))
-        .arg(flag("keys", "List all keys, including deleted ones").conflicts_with("json"))
-        .arg(value.value_parser(value_parser!(OsString)).conflicts_with_all(["json", "keys"]))
-        .args(value_options.map(|it| it.requires("value").conflicts_with_all(["json", "keys"])))
-        .arg(
-            flag("reveal", "Print Secrets with --value, and all hashes with --keys")
-                .requires("data"),
-        )
-        .group(ArgGroup::new("data").args(["keys", "value"]))
-        .after_help(EXAMPLES)
+#[derive(clap::Args)]
+#[command(group = ArgGroup::new("data").args(["keys", "value"]))]
+pub(crate) struct Args {
+    /// A snapshot, a member's member/snap/db, or an archive with either; - for standard input
+    file: PathBuf,
+    /// Print the summary as JSON
+    #[arg(long)]
+    json: bool,
+    /// List all keys, including deleted ones
+    #[arg(long, conflicts_with = "json")]
+    keys: bool,
+    /// Print the last value of a key, even of a deleted one
+    #[arg(long, value_name = "KEY", conflicts_with_all = ["json", "keys"])]
+    value: Option<OsString>,
+    /// With --value, the last value up to this revision
+    #[arg(long, value_name = "N", value_parser = value_parser!(i64).range(1..))]
+    #[arg(requires = "value", conflicts_with_all = ["json", "keys"])]
+    revision: Option<i64>,
+    /// With --value, decode a Kubernetes object
+    #[arg(long, requires = "value", conflicts_with_all = ["json", "keys"])]
+    yaml: bool,
+    /// Print Secrets with --value, and all hashes with --keys
+    #[arg(long, requires = "data")]
+    reveal: bool,
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let path: PathBuf = args::required_value(matches, "file");
-    let name = if path == Path::new(STDIN) { Path::new("standard input") } else { &path };
+pub(crate) fn run(args: &Args) -> Result<u8> {
+    let path = args.file.as_path();
+    let name = if path == Path::new(STDIN) { Path::new("standard input") } else { path };
     let name = || name.display().to_string();
-    let content = open_content(&path).with_context(name)?;
+    let content = open_content(path).with_context(name)?;
     let input = Input { content, progress: Progress::bar(100, "Reading the file"), percent: 0 };
     let mut database = Database::open(input).map_err(describe_failure).with_context(name)?;
     let summary = database.summary().clone();
-    let key = matches.get_one::<OsString>("value");
-    if key.is_some() || matches.get_flag("keys") {
+    let key = args.value.as_ref();
+    if key.is_some() || args.keys {
         for problem in &summary.problems {
             let problem = snapshot::describe_problem(*problem, &Language::ENGLISH);
             errln!("etcd-lab inspect: {}: {problem}", name());
         }
     }
-    let reveals = matches.get_flag("reveal");
+    let reveals = args.reveal;
     let mut is_complete = summary.problems.is_empty();
     if let Some(key) = key {
         let key = Name::unescape(key.as_encoded_bytes());
-        let value = extract_value(&mut database, &key, matches).with_context(name)?;
+        let value = extract_value(&mut database, &key, args.revision).with_context(name)?;
         let is_masked = !reveals && is_secret(&key.0, &value);
-        if matches.get_flag("yaml") {
+        if args.yaml {
             let recovered = recover_object(&key, &value, is_masked).with_context(name)?;
             is_complete &= recovered.undecoded.is_empty();
             print_value(recovered.to_yaml().as_bytes())?;
@@ -108,7 +105,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
         } else {
             print_value(&value)?;
         }
-    } else if matches.get_flag("keys") {
+    } else if args.keys {
         let may_hash = |key: &[u8], value: &[u8]| {
             reveals || value.len() >= HASHED_BYTES_MIN && !is_secret(key, value)
         };
@@ -116,7 +113,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
         for batch in keys.chunks(BATCH_LINES) {
             write_stdout(batch.iter().map(format_key).collect::<String>().as_bytes())?;
         }
-    } else if matches.get_flag("json") {
+    } else if args.json {
         outln!("{}", format_json(&summary)?)?
     } else {
         out!("{}", format_text(&summary))?
@@ -207,9 +204,8 @@ fn format_key(digest: &KeyDigest) -> String {
 fn extract_value(
     database: &mut Database<Input>,
     key: &Name,
-    matches: &ArgMatches,
+    revision: Option<i64>,
 ) -> Result<Vec<u8>> {
-    let revision = matches.get_one::<i64>("revision").copied();
     let until = revision.unwrap_or(i64::MAX);
     let newest =
         database.revisions(&key.0, until.saturating_add(1), 1).map_err(describe_failure)?;

@@ -139,13 +139,6 @@ pub(crate) fn finish_line() -> Result<()> {
     }
 }
 
-/// Runs `work` while the progress bar's thread can neither draw nor hold a lock.
-#[cfg(unix)]
-pub(crate) fn with_progress_paused<T>(work: impl FnOnce() -> T) -> T {
-    let _screen = lock_screen();
-    work()
-}
-
 /// A progress bar on standard error, shown until this value is dropped. Only one may exist at a
 /// time. It shows nothing if standard error is not a terminal.
 pub(crate) struct Progress {
@@ -174,6 +167,7 @@ impl Progress {
         let started = Instant::now();
         let thread = std::thread::spawn(move || {
             while stop.recv_timeout(REDRAW_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                let _no_fork = prover::fork::postpone();
                 lock_screen().draw_bar(total, started);
             }
             lock_screen().hide_bar();

@@ -1,20 +1,19 @@
 //! `etcd-lab puzzles`: `check` proves each puzzle file, and `ask` answers questions about drawn logs.
 
 use anyhow::{Error, Result, bail};
-use frame::board::whiteboard::{Answers, Goal, Logs, Plan, Possibility, Violation, name};
+use board::whiteboard::{Answers, Goal, Logs, Plan, Possibility, Violation, name};
 use serde_json::json;
 use std::path::Path;
 
-use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint};
-use frame::board::Puzzle;
-use lab::{Lab, SessionOptions, manual};
-use lesson::{Problem, Sources};
+use lab::{Lab, SessionOptions};
+use lesson::Sources;
+use prover::puzzles::prove_file;
 
-use crate::args;
 use crate::lessons::{describe_problem, print_unread};
-use crate::output::{count, outln};
+use crate::output::outln;
+use clap::ValueHint;
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 A puzzle passes if its solution wins, delivering every message in order does not, and the solution
 fails with all rules on. The exit status is 1 if any puzzle fails.
 
@@ -22,7 +21,7 @@ Examples:
   etcd-lab puzzles check my-lessons
   etcd-lab puzzles check --puzzle figure-8 --show";
 
-const ASK_EXAMPLES: &str = "\
+pub(crate) const ASK_EXAMPLES: &str = "\
 Each log lists the terms of its entries, and may add `leader`, `term=N` and `commit=N`. The members
 are m1, m2 and so on. Labels, brackets and tables are read too, and the first line of the output
 shows how. The exit status is 0 also if the logs cannot occur.
@@ -31,50 +30,51 @@ Examples:
   etcd-lab puzzles ask '1 1 2 / 1 1 / 1'
   etcd-lab puzzles ask '1 2 leader term=4 / 1 3 / 1' --json";
 
-pub(crate) fn command() -> Command {
-    let dir = Arg::new("dir").value_name("DIR").value_hint(ValueHint::DirPath);
-    let show = Arg::new("show").long("show").action(ArgAction::SetTrue);
-    let check = args::command("check", "Validate the puzzles and play their solutions")
-        .arg(dir.default_value("lessons").help("Lessons directory, zip file or puzzle file"))
-        .arg(args::option("puzzle", "ID", "Check only this puzzle"))
-        .arg(show.help("Print the starting position and explain each move"))
-        .after_help(EXAMPLES);
-    let ask = args::command("ask", "Say whether given Raft logs can occur, and what they imply")
-        .arg(
-            Arg::new("logs")
-                .value_name("LOGS")
-                .required(true)
-                .allow_hyphen_values(true)
-                .help("The logs, separated by /"),
-        )
-        .arg(
-            Arg::new("json")
-                .long("json")
-                .action(ArgAction::SetTrue)
-                .help("Print the answers as JSON"),
-        )
-        .after_help(ASK_EXAMPLES);
-    args::command("puzzles", "Check puzzle files, or ask about Raft logs")
-        .subcommand_required(true)
-        .subcommands([check, ask])
-        .after_help(EXAMPLES)
+#[derive(clap::Subcommand)]
+pub(crate) enum Command {
+    /// Validate the puzzles and play their solutions
+    #[command(after_help = EXAMPLES)]
+    Check {
+        /// Lessons directory, zip file or puzzle file
+        #[arg(default_value = "lessons", value_hint = ValueHint::DirPath)]
+        dir: String,
+        /// Check only this puzzle
+        #[arg(long, value_name = "ID")]
+        puzzle: Option<String>,
+        /// Print the starting position and explain each move
+        #[arg(long)]
+        show: bool,
+    },
+    /// Say whether given Raft logs can occur, and what they imply
+    #[command(after_help = ASK_EXAMPLES)]
+    Ask {
+        /// The logs, separated by /
+        #[arg(allow_hyphen_values = true)]
+        logs: String,
+        /// Print the answers as JSON
+        #[arg(long)]
+        json: bool,
+    },
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let matches = match matches.subcommand().expect("clap requires a subcommand") {
-        ("ask", matches) => return ask(matches),
-        (_, matches) => matches,
-    };
-    let root: String = args::required_value(matches, "dir");
-    let root = root.trim_end_matches('/');
-    let only = args::optional_text(matches, "puzzle").map(|id| format!("puzzles/{id}.toml"));
+pub(crate) fn run(command: &Command) -> Result<u8> {
+    match command {
+        Command::Check { dir, puzzle, show } => {
+            check_dir(dir.trim_end_matches('/'), puzzle.as_deref(), *show)
+        }
+        Command::Ask { logs, json } => ask(logs, *json),
+    }
+}
+
+fn check_dir(root: &str, id: Option<&str>, shows_moves: bool) -> Result<u8> {
+    let only = id.map(|id| format!("puzzles/{id}.toml"));
     let sources = publish::read(Path::new(root))?;
     let is_wanted =
         |file: &str| file.starts_with("puzzles/") && only.as_ref().is_none_or(|only| only == file);
     let mut unread = sources.unread.clone();
     unread.retain(|it| only.is_none() && it.file.contains("puzzles/"));
     print_unread(root, &unread)?;
-    let (passed, failed) = check(root, &sources, is_wanted, matches.get_flag("show"))?;
+    let (passed, failed) = check(root, &sources, is_wanted, shows_moves)?;
     if passed + failed == 0 {
         let wanted = only.as_deref().unwrap_or("puzzles/*.toml");
         bail!("there is no {root}/{wanted}");
@@ -83,13 +83,12 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     Ok(u8::from(failed > 0))
 }
 
-fn ask(matches: &ArgMatches) -> Result<u8> {
-    let text: String = args::required_value(matches, "logs");
-    let logs = Logs::parse(&text).map_err(Error::msg)?;
+fn ask(text: &str, is_json: bool) -> Result<u8> {
+    let logs = Logs::parse(text).map_err(Error::msg)?;
     let answers = Answers::new(&logs);
     let possibility = answers.possibility();
     let names = |members: &[usize]| Vec::from_iter(members.iter().copied().map(name));
-    if matches.get_flag("json") {
+    if is_json {
         let violation = |it: &Violation| {
             json!({
             "invariant": it.invariant.name(),
@@ -177,37 +176,4 @@ fn check(
         outln!("{}", result.unwrap_or_else(|problem| describe_problem(root, sources, &problem)))?;
     }
     Ok((passed, failed))
-}
-
-/// Like [`prove`], for one of the sources.
-pub(crate) fn prove_file(
-    judge: &Lab,
-    sources: &Sources,
-    file: &str,
-    transcript: &mut String,
-) -> Result<String, Problem> {
-    let proved = prove(judge, &sources.compile_puzzle(file)?, transcript);
-    proved.map_err(|text| Problem { file: file.into(), line: 0, text })
-}
-
-/// Returns a line about the puzzle, or its first defect.
-fn prove(judge: &Lab, puzzle: &Puzzle, transcript: &mut String) -> Result<String, String> {
-    let mut number = 0;
-    let payoff = manual::prove(judge, puzzle, |game| {
-        let board = game.board();
-        if let Some(last) = board.moves.last().filter(|_| number > 0) {
-            transcript.push_str(&format!("{number}. {}  # {}\n", last.played, last.explanation()));
-        }
-        if number == 0 || number == puzzle.solution.len() {
-            transcript.push_str(&board.to_string());
-        }
-        number += 1;
-    })?;
-    let summary = format!("{}: {}", puzzle.id, count(puzzle.solution.len(), "move"));
-    let Some(payoff) = payoff else { return Ok(summary) };
-    let last = payoff.boards.last().and_then(|board| board.moves.last());
-    transcript.extend(
-        last.map(|it| format!("With all rules on: {}  # {}\n", it.played, it.explanation())),
-    );
-    Ok(format!("{summary}; the rule intervenes at move {}", payoff.move_number))
 }

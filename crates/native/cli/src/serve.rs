@@ -1,16 +1,14 @@
 //! `etcd-lab serve`: serves the embedded page on the loopback interface and opens a browser.
 
 use anyhow::{Context, Result};
-use clap::{Arg, ArgAction, ArgMatches, Command, value_parser};
 use site::Server;
 use site::listen::{DEFAULT_PORT, Port, listen, open_browser};
 
-use crate::args;
 use crate::output::{errln, outln};
 use crate::page::preview::Watcher;
-use crate::page::{self, OwnLessons, Page};
+use crate::page::{OwnLessons, Page, PageArgs};
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 The server listens on 127.0.0.1, so only this computer can reach it.
 With --lessons or --add-lessons, the page reloads when a file changes and shows any errors.
 
@@ -20,20 +18,21 @@ Examples:
   etcd-lab serve --lessons my-lessons
   etcd-lab serve --add-lessons my-lessons";
 
-pub(crate) fn command() -> Command {
-    let port =
-        args::option("port", "PORT", "Port to listen on; 0 picks a free one [default: 8080]");
-    let no_open = Arg::new("no-open").long("no-open").help("Do not open a browser");
-    args::command("serve", "Serve the lab's page and open it in a browser")
-        .args([port.value_parser(value_parser!(u16)), no_open.action(ArgAction::SetTrue)])
-        .args(page::options())
-        .after_help(EXAMPLES)
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Port to listen on; 0 picks a free one
+    #[arg(long, default_value_t = DEFAULT_PORT)]
+    port: u16,
+    /// Do not open a browser
+    #[arg(long)]
+    no_open: bool,
+    #[command(flatten)]
+    page: PageArgs,
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let port = matches.get_one("port").copied().unwrap_or(DEFAULT_PORT);
-    match Page::from_args(matches) {
-        Ok(page) => serve(page, OwnLessons::from_args(matches), port, !matches.get_flag("no-open")),
+pub(crate) fn run(args: &Args) -> Result<u8> {
+    match args.page.page() {
+        Ok(page) => serve(page, args.page.own_lessons(), args.port, !args.no_open),
         Err(error) => {
             errln!("etcd-lab serve: {error:#}");
             Ok(1)

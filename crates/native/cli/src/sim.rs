@@ -1,30 +1,24 @@
 //! `etcd-lab sim`: runs many seeds of clients, faults and membership changes under all checkers.
 
 use std::collections::BTreeMap;
-use std::collections::VecDeque;
 use std::ops::RangeInclusive;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, mpsc};
 
-use anyhow::{Context, Result, anyhow, bail};
-use clap::{ArgMatches, Command};
-use frame::Scene;
-use frame::board::Rule;
-use lab::{
-    DiskTally, InjectedBug, Micros, OpCount, SimOptions, SimReport, simulate, simulate_scene,
-};
+use anyhow::{Context, Result, bail};
+use board::Rule;
+use fault_sim::{SimOptions, SimReport, simulate, simulate_scene};
+use lab::{DiskTally, InjectedBug, Micros, OpCount};
+use lesson_data::Scene;
 
+use crate::args::{LinkArgs, OptionKind, parse_rule, parse_time};
 use crate::output::{Progress, outln};
-use crate::{args, scenes};
+use crate::parallel::map_in_order;
+use crate::scenes;
 
-/// How many seeds per thread may be queued, running or waiting to be printed. This bounds the memory
-/// for reports when one seed is slow.
-const SEEDS_AHEAD_PER_THREAD: usize = 32;
 /// How many failures of one seed are printed.
 const FAILURES_SHOWN: usize = 5;
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 Failures are printed in seed order as they are found, each with a command that replays it. The
 exit status is 1 if any seed fails.
 
@@ -35,55 +29,67 @@ Examples:
   etcd-lab sim --seeds 1..20 --rule-off compare-logs
   etcd-lab sim --seeds 1..3 --for 10s --planted backend-without-index --log 20";
 
-pub(crate) fn command() -> Command {
-    let seeds = |name, help| args::option(name, "A..B", help).value_parser(parse_seeds);
-    args::command("sim", "Inject random faults and check safety and liveness")
-        .args([
-            seeds("seeds", "Seeds to run, including A and B [default: 1..100]"),
-            seeds("seed", "Run one seed").value_name("N"),
-            args::time_option("for", "Virtual time under faults for each seed")
-                .default_value("60s"),
-            args::switch("machines", "Run each member as a service on its own machine"),
-            args::switch("upgrades", "Upgrade the members from 3.4, release by release"),
-            args::switch("kubernetes", "Use a Kubernetes control plane and kubectl as clients"),
-            args::option("scene", "NAME|FILE.toml", "Use the kubeadm cluster of this scene")
-                .allow_hyphen_values(true),
-            args::option("planted", "BUG", "Inject a bug to test the checkers; 'each' tries all"),
-            args::rule_option().conflicts_with_all(["planted", "scene"]),
-            args::url_option(),
-            args::number_option("each", "Print a line per seed if there are at most N seeds")
-                .default_value("20"),
-            args::number_option("refusals", "List the N most frequent errors that clients got")
-                .default_value("12"),
-            args::number_option("log", "Print the last N log lines of a failed seed")
-                .default_value("0"),
-        ])
-        .after_help(EXAMPLES)
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Seeds to run, including A and B [default: 1..100]
+    #[arg(long, value_name = "A..B", value_parser = parse_seeds)]
+    seeds: Option<RangeInclusive<u64>>,
+    /// Run one seed
+    #[arg(long, value_name = "N", value_parser = parse_seeds)]
+    seed: Option<RangeInclusive<u64>>,
+    /// Virtual time under faults for each seed
+    #[arg(long = "for", value_name = "TIME", default_value = "60s")]
+    #[arg(value_parser = |text: &str| parse_time(text).map(|us| (us, text.to_owned())))]
+    duration: (Micros, String),
+    /// Run each member as a service on its own machine
+    #[arg(long, switch())]
+    machines: bool,
+    /// Upgrade the members from 3.4, release by release
+    #[arg(long, switch())]
+    upgrades: bool,
+    /// Use a Kubernetes control plane and kubectl as clients
+    #[arg(long, switch())]
+    kubernetes: bool,
+    /// Use the kubeadm cluster of this scene
+    #[arg(long, value_name = "NAME|FILE.toml", allow_hyphen_values = true)]
+    scene: Option<String>,
+    /// Inject a bug to test the checkers; 'each' tries all
+    #[arg(long, value_name = "BUG")]
+    planted: Option<String>,
+    /// Switch off a rule of Raft or etcd
+    #[arg(long, value_name = "NAME", value_parser = parse_rule, conflicts_with_all = ["planted", "scene"])]
+    rule_off: Option<Rule>,
+    #[command(flatten)]
+    link: LinkArgs,
+    /// Print a line per seed if there are at most N seeds
+    #[arg(long, number(), default_value_t = 20)]
+    each: u64,
+    /// List the N most frequent errors that clients got
+    #[arg(long, number(), default_value_t = 12)]
+    refusals: u64,
+    /// Print the last N log lines of a failed seed
+    #[arg(long, number(), default_value_t = 0)]
+    log: u64,
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let seeds = matches.get_one::<RangeInclusive<u64>>("seeds").or(matches.get_one("seed"));
-    let seeds = seeds.cloned().unwrap_or(1..=100);
+pub(crate) fn run(args: &Args) -> Result<u8> {
+    let seeds = args.seeds.clone().or(args.seed.clone()).unwrap_or(1..=100);
     let count = (seeds.end() - seeds.start()).saturating_add(1);
-    let try_each_bug = args::optional_text(matches, "planted") == Some("each");
-    let bug = args::optional_text(matches, "planted").filter(|_| !try_each_bug);
-    let rule_off = matches.get_one("rule-off").copied().map(InjectedBug::RuleOff);
-    let planted = bug.map(find_bug).transpose()?.or(rule_off);
+    let try_each_bug = args.planted.as_deref() == Some("each");
+    let bug = args.planted.as_deref().filter(|_| !try_each_bug);
     let options = SimOptions {
-        planted,
-        upgrades: args::required_value(matches, "upgrades"),
-        machines: args::required_value(matches, "machines"),
-        kubernetes: args::required_value(matches, "kubernetes"),
-        ..SimOptions::new(*seeds.start(), args::required_value(matches, "for"))
+        planted: bug.map(find_bug).transpose()?.or(args.rule_off.map(InjectedBug::RuleOff)),
+        upgrades: args.upgrades,
+        machines: args.machines,
+        kubernetes: args.kubernetes,
+        ..SimOptions::new(*seeds.start(), args.duration.0)
     };
-    let scene =
-        args::optional_text(matches, "scene").map(|name| find_scene(name, options)).transpose()?;
+    let scene = args.scene.as_ref().map(|name| find_scene(name, options)).transpose()?;
     if try_each_bug {
         return detect_each_bug(&seeds, options);
     }
-    let print_each = count <= args::required_value::<u64>(matches, "each");
-    let log_lines = args::required_value::<u64>(matches, "log") as usize;
-    let replay = replay_options(matches, options);
+
+    let replay = replay_options(args);
     let started = std::time::Instant::now();
     let mut totals = Totals::default();
     let mut failed = 0u64;
@@ -92,23 +98,23 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     map_in_order(seeds, run_seed, |report| {
         totals.add(&report);
         progress.advance();
-        if print_each {
+        if count <= args.each {
             outln!("{}", summary_line(&report))?;
         }
         if !report.failures.is_empty() {
             failed += 1;
             progress.set_message(format_args!("seeds, {failed} failed"));
-            print_failure(&report, log_lines, &replay)?;
+            print_failure(&report, args.log as usize, &replay)?;
             if !options.kubernetes && scene.is_none() {
-                let log = lab::fault_schedule(SimOptions { seed: report.seed, ..options });
-                outln!("  its faults, without its clients: {}", args::session_link(matches, log))?;
+                let log = fault_sim::fault_schedule(SimOptions { seed: report.seed, ..options });
+                outln!("  its faults, without its clients: {}", args.link.session_link(log))?;
             }
         }
         Ok(())
     })?;
     drop(progress);
-    let refusals = args::required_value::<u64>(matches, "refusals") as usize;
-    totals.print(started.elapsed().as_secs_f64(), refusals)?;
+
+    totals.print(started.elapsed().as_secs_f64(), args.refusals as usize)?;
     outln!("{} passed, {failed} failed", totals.runs - failed)?;
     Ok(u8::from(failed > 0))
 }
@@ -128,17 +134,17 @@ fn simulate_seed(options: SimOptions, scene: Option<&Scene>) -> SimReport {
 }
 
 /// The options, other than the seed, that repeat a run.
-fn replay_options(matches: &ArgMatches, options: SimOptions) -> String {
-    let duration = matches.get_raw("for").into_iter().flatten().next().unwrap_or_default();
-    let mut text = format!("--for {}", duration.display());
-    let SimOptions { upgrades, machines, kubernetes, .. } = options;
+fn replay_options(args: &Args) -> String {
+    let Args { upgrades, machines, kubernetes, .. } = *args;
+    let mut text = format!("--for {}", args.duration.1);
     for (name, on) in [("upgrades", upgrades), ("machines", machines), ("kubernetes", kubernetes)] {
         text.extend(on.then(|| format!(" --{name} 1")));
     }
-    for name in ["planted", "scene"] {
-        text.extend(args::optional_text(matches, name).map(|value| format!(" --{name} {value}")));
+
+    let rule = args.rule_off.map(|rule| rule.name().to_owned());
+    for (name, value) in [("planted", &args.planted), ("scene", &args.scene), ("rule-off", &rule)] {
+        text.extend(value.as_ref().map(|value| format!(" --{name} {value}")));
     }
-    text.extend(matches.get_one::<Rule>("rule-off").map(|it| format!(" --rule-off {}", it.name())));
     text
 }
 
@@ -348,64 +354,4 @@ fn detect_each_bug(seeds: &RangeInclusive<u64>, options: SimOptions) -> Result<u
         progress.advance();
     }
     Ok(u8::from(missed))
-}
-
-/// Calls `work` for each seed, on one thread per core, and passes the results to `consume` in seed
-/// order as soon as they are ready. Stops at the first error of `consume`. `work` must not panic.
-pub(crate) fn map_in_order<T: Send>(
-    mut seeds: RangeInclusive<u64>,
-    work: impl Fn(u64) -> T + Sync,
-    mut consume: impl FnMut(T) -> Result<()>,
-) -> Result<()> {
-    let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    let (jobs, queue) = mpsc::channel::<(u64, mpsc::Sender<T>)>();
-    let queue = Mutex::new(queue);
-    let cancelled = AtomicBool::new(false);
-    std::thread::scope(|scope| {
-        // Moved in here so that it is dropped, which stops the threads, before they are joined.
-        let jobs = jobs;
-        for _ in 0..threads {
-            scope.spawn(|| {
-                let next_job = || queue.lock().ok()?.recv().ok();
-                while let Some((seed, result)) = next_job() {
-                    if !cancelled.load(Ordering::Relaxed) {
-                        let _ = result.send(work(seed));
-                    }
-                }
-            });
-        }
-        let mut results = VecDeque::new();
-        loop {
-            for seed in seeds.by_ref().take(threads * SEEDS_AHEAD_PER_THREAD - results.len()) {
-                let (sender, result) = mpsc::channel();
-                let _ = jobs.send((seed, sender));
-                results.push_back(result);
-            }
-            let Some(result) = results.pop_front() else { return Ok(()) };
-            let result = result.recv().map_err(|_| anyhow!("a simulation thread stopped"));
-            result
-                .and_then(&mut consume)
-                .inspect_err(|_| cancelled.store(true, Ordering::Relaxed))?;
-        }
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn results_arrive_in_seed_order_even_if_the_first_seed_is_slow() {
-        let work = |seed| {
-            std::thread::sleep(std::time::Duration::from_millis(if seed == 1 { 50 } else { 0 }));
-            seed
-        };
-        let mut seen = Vec::new();
-        let consume = |seed| {
-            seen.push(seed);
-            Ok(())
-        };
-        map_in_order(1..=1000, work, consume).unwrap();
-        assert_eq!(seen, (1..=1000).collect::<Vec<_>>());
-    }
 }

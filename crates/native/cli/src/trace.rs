@@ -1,17 +1,17 @@
 //! `etcd-lab trace`: runs one session and prints a hash of all its events.
 
 use anyhow::{Result, anyhow, bail};
-use clap::{ArgMatches, Command, ValueHint};
-use frame::session::SessionLog;
 use lab::{InProcess, Lab, Micros, Script};
 use session_format::{
     DecodeOutcome, DecodeProblem, INPUTS_MAX, Limit, MACHINES_MAX, TIME_MAX_US, file,
 };
+use session_input::SessionLog;
 
-use crate::args;
+use crate::args::{OptionKind, SESSION_ARGS, SessionArgs};
 use crate::output::{Progress, errln, outln};
+use clap::ValueHint;
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 The same options and script always give the same hash.
 
 Examples:
@@ -20,48 +20,44 @@ Examples:
   etcd-lab trace --link 'http://localhost:8080/?seed=1#s=AQAAEbq...End'
   etcd-lab trace --link etcd-lab-session.txt";
 
-pub(crate) fn command() -> Command {
-    args::command("trace", "Run one session and print a hash of all its events")
-        .arg(
-            args::time_option("until", "Virtual time at which to stop, such as 60s")
-                .required_unless_present("link"),
-        )
-        .args(args::session_args())
-        .arg(
-            args::option("script", "FILE", "Commands to enter, with their virtual times")
-                .allow_hyphen_values(true)
-                .value_hint(ValueHint::FilePath),
-        )
-        .arg(
-            args::option("link", "URL|FILE", "Replay a link to a moment, or a session file")
-                .conflicts_with_all(args::SESSION_ARGS)
-                .conflicts_with_all(["until", "script"])
-                .value_hint(ValueHint::FilePath),
-        )
-        .arg(args::time_option("width", "Longest scheduling window; it does not change the hash"))
-        .after_help(EXAMPLES)
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Virtual time at which to stop, such as 60s
+    #[arg(long, time(), required_unless_present = "link")]
+    until: Option<Micros>,
+    #[command(flatten)]
+    session: SessionArgs,
+    /// Commands to enter, with their virtual times
+    #[arg(long, value_name = "FILE", allow_hyphen_values = true, value_hint = ValueHint::FilePath)]
+    script: Option<String>,
+    /// Replay a link to a moment, or a session file
+    #[arg(long, value_name = "URL|FILE", value_hint = ValueHint::FilePath)]
+    #[arg(conflicts_with_all = SESSION_ARGS, conflicts_with_all = ["until", "script"])]
+    link: Option<String>,
+    /// Longest scheduling window; it does not change the hash
+    #[arg(long, time())]
+    width: Option<Micros>,
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let script = match args::optional_text(matches, "script") {
+pub(crate) fn run(args: &Args) -> Result<u8> {
+    let script = match &args.script {
         None => Script::default(),
         Some(path) => {
             let text = crate::input::read_text(Some(path.as_ref()))?;
             Script::parse(&text).map_err(|error| anyhow!("{path}: {error}"))?
         }
     };
-    let log = args::optional_text(matches, "link").map(read_link).transpose()?;
-    let options =
-        log.as_ref().map_or_else(|| args::session_options(matches), |it| it.options.clone());
+    let log = args.link.as_deref().map(read_link).transpose()?;
+    let options = log.as_ref().map_or_else(|| args.session.options(), |it| it.options.clone());
     let mut session = InProcess::new(Lab::try_new(options)?);
-    if let Some(&width_us) = matches.get_one::<Micros>("width") {
+    if let Some(width_us) = args.width {
         session.set_width_us(width_us.max(1));
     }
     let progress = Progress::spinner("Running the session");
     let diverged = match &log {
         Some(log) => session.replay(log).and_then(|index| log.inputs.get(index as usize)),
         None => {
-            script.run(&mut session, args::required_value(matches, "until"));
+            script.run(&mut session, args.until.unwrap_or_default());
             None
         }
     };
@@ -99,7 +95,8 @@ fn read_link(argument: &str) -> Result<SessionLog> {
             } else {
                 bytes.len().min(DAMAGED_BYTES_MAX)
             };
-            let text = frame::text::decode(&bytes[..length]).unwrap_or_else(|error| error.text);
+            let text =
+                primitives::text::decode(&bytes[..length]).unwrap_or_else(|error| error.text);
             let kind = if file::is_session_file(&text) { "session file" } else { "link" };
             (session_format::decode(&text), kind)
         }
@@ -137,7 +134,7 @@ fn describe_problem(problem: DecodeProblem, kind: &str) -> String {
         DecodeProblem::TooLarge(Limit::Bytes) => "more data than the lab can open".into(),
         DecodeProblem::TooLarge(Limit::Inputs) => format!("more than {INPUTS_MAX} inputs"),
         DecodeProblem::TooLarge(Limit::Cluster) => {
-            format!("more than {} members or {MACHINES_MAX} machines", frame::MEMBERS_MAX)
+            format!("more than {} members or {MACHINES_MAX} machines", session_input::MEMBERS_MAX)
         }
         DecodeProblem::TooLarge(Limit::Time) => {
             format!("more than {} hours of virtual time", TIME_MAX_US / 3_600_000_000)

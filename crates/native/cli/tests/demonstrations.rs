@@ -1,10 +1,9 @@
 //! A demonstration that is recorded from a real session and saved passes `etcd-lab lessons check`.
 
-use frame::session::SessionInput;
-use frame::{Action, ProcessAction};
 use lab::{InProcess, Lab};
 use session_format::archive;
 use session_format::demonstration::{Draft, Question, Words};
+use session_input::{Action, ProcessAction, SessionInput};
 
 use crate::support::{TempDir, check_lessons, lessons_dir};
 

@@ -2,7 +2,7 @@
 //! the line that differs.
 
 use bash::lang::{ParsedInput, parse_partial};
-use frame::SplitMix64;
+use primitives::SplitMix64;
 use runbook::{Definitions, Role, Skip, StepKind, classify, find_blocks, parse};
 
 use crate::support::{TempDir, etcd_lab, run};
@@ -179,7 +179,8 @@ fn a_dressed_script_prints_and_stores_what_the_plain_script_does() {
         let (markdown, _) = dress(&pairs, false, &mut SplitMix64(seed));
         let markdown = format!("{markdown}\n```\n$ {STATE}\n{}```\n", outputs[pairs.len()]);
         let markdown = markdown.replace('\n', ["\n", "\r\n", "\r"][seed as usize % 3]);
-        let utf16 = Vec::from_iter(markdown.encode_utf16().flat_map(u16::to_le_bytes));
+        let utf16 =
+            Vec::from_iter(format!("\u{feff}{markdown}").encode_utf16().flat_map(u16::to_le_bytes));
         names.push(format!("{seed}.md"));
         dir.write(&format!("{seed}.md"), if seed % 4 == 0 { &utf16 } else { markdown.as_bytes() });
     }

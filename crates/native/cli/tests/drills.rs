@@ -46,7 +46,8 @@ fn try_drill(args: &[&str], typed: &str) -> (i32, String) {
 fn drills_pass_their_equivalents_and_fail_their_changes() {
     for (first, release) in ["3.5", "3.7"].into_iter().enumerate() {
         // Each release takes other drills.
-        let mut ids = Vec::from_iter(lab::built_in_drills().iter().map(|it| it.id.as_str()));
+        let mut ids =
+            Vec::from_iter(prover::drills::built_in_drills().iter().map(|it| it.id.as_str()));
         ids.rotate_left(first);
         let ids = sample(ids, 6).join(" ");
         let (code, text, errors) =
@@ -180,7 +181,7 @@ fn a_set_has_five_drills_and_a_summary() {
 
 #[test]
 fn no_word_of_a_look_ups_task_hints_or_feedback_is_its_answer() {
-    let lookups = lab::built_in_drills().iter().filter(|it| it.is_lookup());
+    let lookups = prover::drills::built_in_drills().iter().filter(|it| it.is_lookup());
     let lookups =
         lookups.filter(|it| it.goals.len() == 1 && it.topic != ::drills::Topic::Kubernetes);
     for pattern in lookups {

@@ -124,7 +124,8 @@ impl TestLesson {
     }
 
     fn check_with(&self, name: &str, words: &[&str]) -> (i32, String) {
-        let dir = std::env::temp_dir().join(format!("lessons-{}-{name}", std::process::id()));
+        let temporary = TempDir::new(name);
+        let dir = temporary.0.clone();
         std::fs::create_dir_all(dir.join("x1")).expect("a directory");
         let files = [
             ("index.toml", INDEX),
@@ -149,7 +150,6 @@ impl TestLesson {
             std::fs::write(dir.join(path), [0xff, 0xfe]).expect("a file");
         }
         let (code, output) = check_forked_and_replayed(&dir, words);
-        std::fs::remove_dir_all(&dir).expect("the directory can be removed");
         (code, output.replace(&format!("{}/", dir.display()), ""))
     }
 }

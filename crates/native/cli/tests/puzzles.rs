@@ -1,15 +1,18 @@
 //! Manual mode, the explorer and the puzzles: at a terminal, and through the page's messages.
 
-use frame::board::{
+use board::{
     Board, BoardMember, Command, Event, Move, Property, Puzzle, Refusal, Rule, Verdict, VoteRefusal,
 };
-use frame::session::{CheckpointReport, Seek, SessionInput, SessionLog};
-use frame::{Action, FromLab, KeyQuery, LoadKind, Step, ToLab, WorkerReport};
+use frame::session::{CheckpointReport, Seek};
+use frame::{FromLab, LoadKind, ToLab, WorkerReport};
+use host_query::Step;
 use lab::answers::Answers;
 use lab::manual::Game;
 use lab::page_server::PageServer;
 use lab::{Applied, InProcess, Lab};
 use session_format::Session;
+use session_input::{Action, SessionInput, SessionLog};
+use store_report::KeyQuery;
 
 use crate::support::lessons_dir;
 use crate::support::{TempDir, etcd_lab, run, run_line};
@@ -44,7 +47,7 @@ impl PageServer for Conductor {
         (self.run.lab_mut(), &mut self.answers)
     }
     fn send(&mut self, message: &FromLab) {
-        self.sent.push(frame::decode(&frame::encode(message)).expect("it decodes"));
+        self.sent.push(primitives::decode(&primitives::encode(message)).expect("it decodes"));
     }
     fn workers(&self) -> Vec<WorkerReport> {
         Vec::new()
@@ -220,7 +223,7 @@ fn the_built_in_puzzles_are_proved_translated_and_published() {
         assert_eq!(card.texts[0].language, "en");
         for text in &card.texts {
             let file = files.iter().find(|it| it.name == text.file).expect("its file");
-            let puzzle: Puzzle = frame::decode(&file.bytes).expect("a puzzle");
+            let puzzle: Puzzle = primitives::decode(&file.bytes).expect("a puzzle");
             assert_eq!((&puzzle.id, &puzzle.text.title), (&card.id, &text.title));
         }
     }

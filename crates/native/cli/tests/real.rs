@@ -7,7 +7,7 @@ use std::process::Command;
 
 fn compare_with_recording(name: &str) {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real");
-    for profile in frame::PROFILES_COMPARED {
+    for profile in session_input::PROFILES_COMPARED {
         let script = File::open(dir.join(format!("{name}.sh"))).expect("a script");
         let mut command = Command::new(env!("CARGO_BIN_EXE_etcd-lab"));
         command.args(["sh", "--members", "1", "--profile", profile]).stdin(script);

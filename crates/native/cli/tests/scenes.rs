@@ -27,11 +27,11 @@ fn sh(words: &[&str], script: &str) -> Output {
 
 /// Writes the scene to a file, runs the script in it, and returns the exit status and all output.
 fn run_in_scene(name: &str, scene: &str, script: &str) -> (Option<i32>, String) {
-    let file = std::env::temp_dir().join(format!("scene-{}-{name}.toml", std::process::id()));
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let file = dir.path().join(format!("scene-{name}.toml"));
     std::fs::write(&file, scene).expect("a file");
     let path = file.to_str().expect("a path");
     let output = sh(&["--scene", path], script);
-    std::fs::remove_file(&file).expect("the file can be removed");
     let text = [output.stdout, output.stderr].concat();
     (output.status.code(), String::from_utf8_lossy(&text).replace(path, "FILE"))
 }

@@ -1,11 +1,11 @@
 //! Links, session files and exported scripts of sessions that really ran.
 
-use frame::editor::{Request, WriteMode};
-use frame::session::{LineResult, SessionInput};
-use frame::{Action, ProcessAction, Scene, SessionOptions};
 use lab::{InProcess, Lab, LabEvent, Micros};
+use lesson_data::Scene;
 use session_format::file::{self, UploadPolicy};
 use session_format::{Session, link, script};
+use session_input::editor::{Request, WriteMode};
+use session_input::{Action, LineResult, ProcessAction, SessionInput, SessionOptions};
 
 use crate::support::{TempDir, etcd_lab, run};
 

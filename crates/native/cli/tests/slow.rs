@@ -6,7 +6,6 @@ mod authoring;
 mod demonstrations;
 mod dressed_scripts;
 mod drills;
-mod kubernetes;
 mod lessons;
 #[cfg(unix)]
 mod mistakes;

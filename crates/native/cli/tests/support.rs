@@ -33,13 +33,15 @@ pub(crate) fn lessons_dir() -> PathBuf {
 }
 
 /// An empty directory that is removed when this value is dropped.
-pub(crate) struct TempDir(pub(crate) PathBuf);
+pub(crate) struct TempDir(
+    pub(crate) PathBuf,
+    #[expect(dead_code, reason = "it is only dropped")] tempfile::TempDir,
+);
 
 impl TempDir {
     pub(crate) fn new(name: &str) -> TempDir {
-        let dir = std::env::temp_dir().join(format!("etcd-lab-test-{}-{name}", std::process::id()));
-        std::fs::create_dir_all(&dir).expect("the directory can be created");
-        TempDir(dir)
+        let dir = tempfile::TempDir::with_prefix(name).expect("a temporary directory");
+        TempDir(dir.path().to_owned(), dir)
     }
 
     pub(crate) fn write(&self, name: &str, contents: impl AsRef<[u8]>) {
@@ -48,11 +50,5 @@ impl TempDir {
 
     pub(crate) fn read(&self, name: &str) -> Vec<u8> {
         std::fs::read(self.0.join(name)).expect(name)
-    }
-}
-
-impl Drop for TempDir {
-    fn drop(&mut self) {
-        let _ = std::fs::remove_dir_all(&self.0);
     }
 }

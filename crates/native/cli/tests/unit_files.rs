@@ -8,12 +8,11 @@ use std::process::{Command, Stdio};
 
 /// The messages of `systemd-analyze verify` for a unit file.
 fn verify(name: &str, text: &str) -> Vec<String> {
-    let dir = std::env::temp_dir().join(format!("etcd-lab-units-{}", std::process::id()));
-    std::fs::create_dir_all(&dir).expect("a directory");
+    let temporary = tempfile::tempdir().expect("a temporary directory");
+    let dir = temporary.path().to_owned();
     let path = dir.join(name);
     std::fs::write(&path, text).expect("a file");
     let output = Command::new("systemd-analyze").arg("verify").arg(&path).output();
-    std::fs::remove_file(&path).expect("the file can be removed");
     let text = String::from_utf8_lossy(&output.expect("it starts").stderr).into_owned();
     let prefix = format!("{}/", dir.display());
     text.lines().map(|line| line.replace(&prefix, "")).collect()
@@ -54,7 +53,7 @@ fn lesson_solutions(manifest: &str) -> String {
 fn the_projects_unit_files_pass_systemd_analyze() {
     let own = "\ncd /etc/systemd/system; echo '== here'; cat etcd.service 2>/dev/null\n\
                for m in 0 1 2; do echo '== there'; ssh controller-$m cat $PWD/etcd.service 2>/dev/null; done\n";
-    let notes = "crates/lab/lab/tests/course_notes";
+    let notes = "tests/tests/course_notes";
     for (scene, script, count) in [
         ("three-machines", String::new(), 3),
         ("one-machine", lesson_solutions(&read("lessons/h1-install-etcd/lesson.toml")), 1),

@@ -1,9 +1,9 @@
 //! The whiteboard's answers, compared with real members and with published exam answers.
 
-use frame::board::whiteboard::{
+use board::whiteboard::{
     Answers, Goal, Invariant, Kind, LEVELS, Log, Logs, Possibility, Question, generate, name,
 };
-use frame::board::{Board, Command, Move, Property, RequestState};
+use board::{Board, Command, Move, Property, RequestState};
 use lab::manual::Game;
 use primitives::SplitMix64;
 use test_support::{daily_shares, sample};

@@ -46,8 +46,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_lock_waits_for_its_holder_and_is_then_kept() {
-        let name = format!("etcd-lab-lock-{:x}", transport::os::random_u64());
-        let path = std::env::temp_dir().join(name);
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let path = dir.path().join("file");
         let holder = File::create(&path).unwrap();
         holder.lock().unwrap();
         let locks = Locks::default();
@@ -58,6 +58,5 @@ mod tests {
         // A command may ask again for a lock that it has.
         locks.acquire(text).await;
         assert!(!try_lock(&holder));
-        std::fs::remove_file(path).unwrap();
     }
 }

@@ -7,11 +7,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cluster::{HostInput, World};
-use frame::KeyQuery;
 use member::{AuthInfo, CallId, Input};
 use prost::Message;
 use proto::{Metadata, Status, error, method};
 use raft_rules::Control;
+use store_report::KeyQuery;
 use tokio::sync::oneshot;
 use tokio::time::{sleep, timeout};
 

@@ -7,10 +7,10 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use cluster::{ActorId, World};
-use draw::external_clients::OUTSIDE;
-use frame::{CallView, HostView, Micros, Outcome};
+use primitives::Micros;
 use timeline::requests::Request;
 use transport::front;
+use world_view::{CallView, HostView, OUTSIDE, Outcome};
 
 use crate::calls::UNKNOWN_OUTCOMES;
 use crate::names::{Identity, OTHERS, is_running};

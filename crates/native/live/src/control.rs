@@ -246,7 +246,7 @@ fn decode_messages(mut body: &[u8]) -> Option<Vec<ToLab>> {
     while !body.is_empty() {
         let (length, rest) = body.split_first_chunk()?;
         let (message, rest) = rest.split_at_checked(u32::from_le_bytes(*length) as usize)?;
-        messages.push(frame::decode(message).ok()?);
+        messages.push(primitives::decode(message).ok()?);
         body = rest;
     }
     Some(messages)

@@ -123,8 +123,8 @@ async fn serve(
 ) -> Result<()> {
     let parent = parent_exit();
     let members = options.session.members;
-    if !(1..=frame::MEMBERS_MAX).contains(&members) {
-        bail!("members must be 1 to {}, not {members}", frame::MEMBERS_MAX);
+    if !(1..=session_input::MEMBERS_MAX).contains(&members) {
+        bail!("members must be 1 to {}, not {members}", session_input::MEMBERS_MAX);
     }
     let ip = options.listen.unwrap_or(LOOPBACK);
     let host = advertised_host(&options)?;

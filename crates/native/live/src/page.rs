@@ -6,15 +6,17 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bytes::Bytes;
-use frame::session::{CheckpointReport, Seek, SessionInput};
-use frame::{
-    Action, FLIGHT_LINGER_WALL_MS, FromLab, KeyQuery, LoadKind, Step, ToLab, WorkerReport,
-};
+use frame::session::{CheckpointReport, Seek};
+use frame::{FromLab, LoadKind, ToLab, WorkerReport};
+use host_query::Step;
 use lab::answers::Answers;
 use lab::page_server::PageServer;
 use lab::{Applied, InProcess, Lab, LabEvent};
+use session_input::{Action, SessionInput};
+use store_report::KeyQuery;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
+use world_view::FLIGHT_LINGER_WALL_MS;
 
 use crate::calls::Calls;
 use crate::commands::{NEEDS_RESTART, TIME_CONTROL_ERROR};
@@ -78,14 +80,14 @@ impl Page {
     }
 
     fn post(&mut self, message: &FromLab) {
-        let bytes = frame::encode(message);
+        let bytes = primitives::encode(message);
         self.unsent.extend((bytes.len() as u32).to_le_bytes());
         self.unsent.extend(bytes);
     }
 
     pub(crate) fn handle_message(&mut self, driver: &mut Driver, message: ToLab) {
         if let ToLab::Timeline { call, question } = &message
-            && let Ok(timeline::Query::Requests(query)) = frame::decode(question)
+            && let Ok(timeline::Query::Requests(query)) = primitives::decode(question)
         {
             let log = &driver.calls.log;
             let report = timeline::requests::Report {
@@ -93,7 +95,8 @@ impl Page {
                 total: log.total,
                 faults: driver.faults(),
             };
-            return self.post(&FromLab::Timeline { call: *call, answer: frame::encode(&report) });
+            return self
+                .post(&FromLab::Timeline { call: *call, answer: primitives::encode(&report) });
         }
         AttachedSession { page: self, cluster: &mut driver.cluster, calls: &driver.calls }
             .handle_message(message);
@@ -262,7 +265,7 @@ impl PageServer for AttachedSession<'_> {
         if let Some(report) = &mut report {
             self.calls.name_clients(self.cluster.lab().world(), report);
         }
-        self.send(&FromLab::Timeline { call, answer: frame::encode(&report) });
+        self.send(&FromLab::Timeline { call, answer: primitives::encode(&report) });
     }
 
     fn on_inside_query(&mut self, call: u64, query: &member::history::inside::Query) {

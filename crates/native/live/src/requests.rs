@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use frame::Micros;
+use primitives::Micros;
 use serde_json::{Value, json};
 use timeline::requests::{Query, Request};
 

@@ -69,6 +69,7 @@ fn walk(root: &Path) -> Result<Vec<SourceFile>> {
 #[derive(Debug)]
 enum ReadError {
     Course(CourseError),
+    ImageTooLarge,
     Io(io::Error),
 }
 
@@ -87,6 +88,9 @@ impl fmt::Display for ReadError {
             }
             Self::Course(CourseError::BadArchive) => {
                 f.write_str("not a zip file, or it is damaged or has a password")
+            }
+            Self::ImageTooLarge => {
+                write!(f, "an image may have at most {} MB", lesson::IMAGE_MB_MAX)
             }
             Self::Io(error) => error.fmt(f),
         }
@@ -118,6 +122,13 @@ fn collect(root: &Path, limits: Limits) -> Result<CourseFiles> {
         let file = if root.is_file() { root.into() } else { root.join(&path) };
         let read = || fs::read(&file).map_err(ReadError::Io);
         let result = match size_bytes {
+            // A smaller image is reported only if a text refers to it.
+            size if size > LIMITS.bytes as u64
+                && lesson::is_image(&path)
+                && Sources::may_read(&path) =>
+            {
+                Err(ReadError::ImageTooLarge)
+            }
             _ if !is_archive => course.add(&path, size_bytes, read),
             size if size > limits.bytes as u64 => Err(CourseError::TooLarge.into()),
             _ => read().and_then(|bytes| Ok(course.add_archive(&path, &bytes)?)),

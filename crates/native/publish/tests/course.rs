@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
-use draw::library::{Category, SearchDocument, is_demonstration};
 use lesson::{Course, Sources};
+use lesson_data::library::{Category, SearchDocument, is_demonstration};
 use lesson_data::{Block, Inline};
 
 const STEP_WORDS_MAX: usize = 150;

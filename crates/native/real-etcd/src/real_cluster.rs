@@ -6,7 +6,6 @@ use std::io;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, Instant};
 
 use proto::etcdserverpb::{StatusRequest, StatusResponse};
@@ -287,10 +286,5 @@ fn tmpfs_dir() -> PathBuf {
 }
 
 fn create_unique_dir(base: &Path) -> io::Result<PathBuf> {
-    static NEXT: AtomicU32 = AtomicU32::new(0);
-    let number = NEXT.fetch_add(1, Ordering::Relaxed);
-    let dir = base.join(format!("etcd-lab-real-{}-{number}", std::process::id()));
-    let _ = fs::remove_dir_all(&dir);
-    fs::create_dir_all(&dir)?;
-    Ok(dir)
+    Ok(tempfile::TempDir::with_prefix_in("etcd-lab-real-", base)?.keep())
 }

@@ -82,7 +82,7 @@ impl SingleMember {
 
     /// Waits until it leads.
     pub fn wait_until_leader(&mut self) {
-        while self.member.status().role != frame::Role::Leader {
+        while self.member.status().role != primitives::Role::Leader {
             assert!(self.now < TIMEOUT_US, "our member does not lead");
             self.step();
         }

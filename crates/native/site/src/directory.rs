@@ -83,8 +83,8 @@ mod tests {
 
     #[test]
     fn a_request_for_a_pending_file_waits_or_is_asked_to_retry() {
-        let root = std::env::temp_dir().join(format!("etcd-lab-later-{}", std::process::id()));
-        std::fs::create_dir_all(&root).unwrap();
+        let temporary = tempfile::tempdir().expect("a temporary directory");
+        let root = temporary.path().to_owned();
         let pages = DirPages::new(root.clone());
         pages.mark_pending("jq.wasm", Duration::ZERO);
         pages.mark_pending("console.wasm", Duration::from_secs(600));
@@ -98,6 +98,5 @@ mod tests {
         assert!(asking.join().unwrap(), "the request got the file");
         pages.mark_finished("jq.wasm");
         assert!(matches!(pages.find("jq.wasm", &|_| false), FileLookup::NotFound));
-        std::fs::remove_dir_all(root).unwrap();
     }
 }

@@ -9,18 +9,12 @@ use super::*;
 
 struct TestSite {
     server: Server,
-    root: PathBuf,
+    _dir: tempfile::TempDir,
 }
 
-impl Drop for TestSite {
-    fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.root);
-    }
-}
-
-fn start_site(name: &str) -> TestSite {
-    let root = std::env::temp_dir().join(format!("etcd-lab-{}-{name}", std::process::id()));
-    let _ = fs::remove_dir_all(&root);
+fn start_site() -> TestSite {
+    let dir = tempfile::tempdir().expect("a temporary directory");
+    let root = dir.path().to_owned();
     fs::create_dir_all(root.join("sub")).unwrap();
     for (file, text) in [
         ("index.html", "<!doctype html>"),
@@ -32,7 +26,7 @@ fn start_site(name: &str) -> TestSite {
     ] {
         fs::write(root.join(file), text).unwrap();
     }
-    TestSite { server: Server::ephemeral(root.clone()).unwrap(), root }
+    TestSite { server: Server::ephemeral(root).unwrap(), _dir: dir }
 }
 
 /// Sends `raw` on one connection and returns everything that comes back.
@@ -53,7 +47,7 @@ fn get(site: &TestSite, path: &str, more: &str) -> String {
 
 #[test]
 fn every_answer_carries_the_policy_and_nosniff() {
-    let site = start_site("policy");
+    let site = start_site();
     for path in ["/", "/lab-0123abcd.wasm", "/missing", "/.hidden"] {
         let text = get(&site, path, "");
         assert!(text.contains(&format!("Content-Security-Policy: {CSP}\r\n")), "{path}: {text}");
@@ -63,7 +57,7 @@ fn every_answer_carries_the_policy_and_nosniff() {
 
 #[test]
 fn files_have_their_type_and_caching() {
-    let site = start_site("types");
+    let site = start_site();
     for (path, content_type, cache) in [
         ("/", "text/html; charset=utf-8", "no-cache"),
         ("/?seed=7&members=5", "text/html; charset=utf-8", "no-cache"),
@@ -80,7 +74,7 @@ fn files_have_their_type_and_caching() {
 
 #[test]
 fn the_best_accepted_encoding_is_sent() {
-    let site = start_site("encodings");
+    let site = start_site();
     for (accept, encoding, body) in [
         ("gzip, deflate, br", Some("br"), "brotli"),
         ("gzip", Some("gzip"), "gzip"),
@@ -100,7 +94,7 @@ fn the_best_accepted_encoding_is_sent() {
 
 #[test]
 fn an_etag_saves_the_body_and_differs_between_encodings() {
-    let site = start_site("etag");
+    let site = start_site();
     let tag = |text: &str| {
         text.lines().find_map(|line| line.strip_prefix("ETag: ")).expect("an ETag").to_owned()
     };
@@ -118,7 +112,7 @@ fn an_etag_saves_the_body_and_differs_between_encodings() {
 
 #[test]
 fn bad_requests_are_refused_with_their_status() {
-    let site = start_site("bad");
+    let site = start_site();
     let long = format!("GET / HTTP/1.1\r\nHost: localhost\r\nX: {}\r\n\r\n", "a".repeat(20_000));
     for (raw, status) in [
         ("GET /missing HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", 404),
@@ -156,7 +150,7 @@ fn a_header_value_may_hold_bytes_that_are_not_utf_8() {
 
 #[test]
 fn head_has_the_length_but_no_body() {
-    let site = start_site("head");
+    let site = start_site();
     let text = send(&site, "HEAD / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
     assert!(text.contains("Content-Length: 15\r\n"), "{text}");
     assert!(text.ends_with("\r\n\r\n"), "{text}");
@@ -164,7 +158,7 @@ fn head_has_the_length_but_no_body() {
 
 #[test]
 fn a_connection_carries_many_requests() {
-    let site = start_site("alive");
+    let site = start_site();
     let one = "GET /boot.js HTTP/1.1\r\nHost: localhost\r\n\r\n";
     let last = "GET /boot.js HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
     let text = send(&site, &format!("{one}{one}{last}"));
@@ -174,7 +168,7 @@ fn a_connection_carries_many_requests() {
 
 #[test]
 fn a_dropped_server_frees_its_port() {
-    let site = start_site("drop");
+    let site = start_site();
     let addr = site.server.addr();
     drop(site);
     assert!(TcpListener::bind(addr).is_ok());

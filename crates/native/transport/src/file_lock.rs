@@ -34,7 +34,8 @@ mod tests {
 
     #[test]
     fn a_lock_excludes_other_locks_but_not_reads_or_writes() {
-        let path = std::env::temp_dir().join(format!("lock-{:x}", crate::os::random_u64()));
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let path = dir.path().join("file");
         let holder = File::create(&path).unwrap();
         let other = File::open(&path).unwrap();
         assert!(try_lock(&holder) && !try_lock(&other));
@@ -42,6 +43,5 @@ mod tests {
         assert_eq!(fs::read(&path).unwrap(), b"data");
         drop(holder);
         assert!(try_lock(&other));
-        fs::remove_file(path).unwrap();
     }
 }

@@ -411,8 +411,7 @@ fn test_installation(workspace: &Workspace) -> Result<()> {
         bail!("{tool} is not installed, and one of the packages needs it");
     }
     browser::ensure_installed()?;
-    let dir = std::env::temp_dir().join(format!("etcd-lab-installed-{}", std::process::id()));
-    fs::create_dir(&dir)?;
+    let dir = tempfile::TempDir::with_prefix("etcd-lab-installed-")?.keep();
     println!("   installing into {}, which is kept if a check fails", dir.display());
     // The browser tests precompile a built page's modules, so they get the page that was packaged.
     let test = |filters: &[&str]| {

@@ -30,7 +30,8 @@ const TRANSLATION_FUNCTIONS: [(&str, Arguments); 5] = [
     ("texts", Arguments::All),
 ];
 /// The directories of the Rust sources whose texts the page translates.
-pub const SOURCE_DIRS: [&str; 15] = [
+pub const SOURCE_DIRS: [&str; 16] = [
+    "crates/course/lesson-data/src/",
     "crates/course/judge/src/",
     "crates/sim/cluster/src/",
     "crates/course/drills/src/",

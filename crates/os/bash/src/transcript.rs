@@ -7,6 +7,8 @@
 
 use std::collections::BTreeMap;
 
+use similar::{Algorithm, DiffTag, capture_diff_slices};
+
 /// One recording.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Case {
@@ -141,40 +143,24 @@ pub fn diff_step(step: &Step, status: i32, output: &str, cwd: &str) -> Option<St
 /// Each side of a diff is truncated to this many lines.
 const DIFF_LINES_MAX: usize = 400;
 
-/// A line diff by longest common subsequence, where wildcards count as equal.
+/// A line diff in which wildcards count as equal.
 fn diff_lines(expected: &[String], actual: &[String], cwd: &str) -> Vec<(char, String)> {
-    let expected = &expected[..expected.len().min(DIFF_LINES_MAX)];
     let actual = &actual[..actual.len().min(DIFF_LINES_MAX)];
-    let width = actual.len() + 1;
-    let mut best = vec![0usize; (expected.len() + 1) * width];
-    let same = |e: usize, a: usize| line_matches(&expected[e], &actual[a], cwd);
-    for e in (0..expected.len()).rev() {
-        for a in (0..actual.len()).rev() {
-            best[e * width + a] = if same(e, a) {
-                best[(e + 1) * width + a + 1] + 1
-            } else {
-                best[(e + 1) * width + a].max(best[e * width + a + 1])
-            };
+    let resolve = |line: &String| {
+        actual.iter().find(|it| line_matches(line, it, cwd)).unwrap_or(line).clone()
+    };
+    let resolved = Vec::from_iter(expected.iter().take(DIFF_LINES_MAX).map(resolve));
+
+    let mut lines = Vec::new();
+    for operation in capture_diff_slices(Algorithm::Myers, &resolved, actual) {
+        let (tag, old, new) = operation.as_tag_tuple();
+        if tag != DiffTag::Equal {
+            lines.extend(expected[old].iter().map(|line| ('-', line.clone())));
         }
+        let mark = if tag == DiffTag::Equal { ' ' } else { '+' };
+        lines.extend(actual[new].iter().map(|line| (mark, line.clone())));
     }
-    let mut e = 0;
-    let mut a = 0;
-    let mut out = Vec::new();
-    while e < expected.len() || a < actual.len() {
-        if e < expected.len() && a < actual.len() && same(e, a) {
-            out.push((' ', actual[a].clone()));
-            (e, a) = (e + 1, a + 1);
-        } else if a == actual.len()
-            || (e < expected.len() && best[(e + 1) * width + a] >= best[e * width + a + 1])
-        {
-            out.push(('-', expected[e].clone()));
-            e += 1;
-        } else {
-            out.push(('+', actual[a].clone()));
-            a += 1;
-        }
-    }
-    out
+    lines
 }
 
 #[cfg(test)]

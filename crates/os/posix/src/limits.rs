@@ -113,6 +113,14 @@ limits! {
 /// The approximate memory that a variable or an array element needs besides its text.
 pub const VALUE_OVERHEAD_BYTES: usize = 64;
 
+/// A file system's error for a user's own file. A full disk is the lab's limit, and not their computer's.
+pub fn explain(error: crate::FsError) -> String {
+    match error {
+        crate::NO_SPACE => format!("{error}: {}", FILES.exceeded_error()),
+        _ => error.into(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,6 +1,11 @@
-//! Reads and writes tar archives: `ustar` with GNU long names.
+//! Reads and writes tar archives. Devices and sparse files are left out.
 //!
-//! Left out: devices, sparse files, and pax headers, which are skipped.
+//! Crate `tar` reads them. It does not write them, because it spells the checksum differently from GNU
+//! tar, and the sizes and hashes of the lab's archives are part of recorded sessions.
+
+use std::io::Read;
+
+use tar::EntryType;
 
 /// A file, directory or link in an archive.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,15 +45,6 @@ pub enum ArchiveError {
     Truncated,
 }
 
-fn parse_octal(field: &[u8]) -> Option<u64> {
-    let text = std::str::from_utf8(field).ok()?.trim_matches(['\0', ' ']);
-    if text.is_empty() { Some(0) } else { u64::from_str_radix(text, 8).ok() }
-}
-
-fn trim_at_nul(field: &[u8]) -> &[u8] {
-    field.split(|byte| *byte == 0).next().unwrap_or_default()
-}
-
 /// The header checksum, computed with the checksum field set to spaces.
 fn header_checksum(header: &[u8]) -> u64 {
     let byte =
@@ -60,75 +56,42 @@ fn header_checksum(header: &[u8]) -> u64 {
 ///
 /// # Errors
 /// If the input is not a tar archive or is truncated.
-pub fn read(mut bytes: &[u8]) -> Result<Vec<Entry>, ArchiveError> {
+pub fn read(bytes: &[u8]) -> Result<Vec<Entry>, ArchiveError> {
+    let mut archive = tar::Archive::new(bytes);
     let mut entries = Vec::new();
-    let mut long = None;
-    let mut long_target = None;
-    while let Some((header, rest)) = bytes.split_at_checked(BLOCK) {
-        if header.iter().all(|byte| *byte == 0) {
-            return Ok(entries);
+    for (number, stored) in archive.entries().or(Err(ArchiveError::NotTar))?.enumerate() {
+        let error = if number == 0 { ArchiveError::NotTar } else { ArchiveError::Truncated };
+        let mut stored = stored.or(Err(error))?;
+        let mut data = Vec::new();
+        if stored.read_to_end(&mut data).ok().is_none_or(|length| length as u64 != stored.size()) {
+            return Err(ArchiveError::Truncated);
         }
-        if parse_octal(&header[148..156]) != Some(header_checksum(header)) {
-            return Err(if entries.is_empty() {
-                ArchiveError::NotTar
-            } else {
-                ArchiveError::Truncated
-            });
-        }
-        let size = parse_octal(&header[124..136]).and_then(|size| usize::try_from(size).ok());
-        let size = size.ok_or(ArchiveError::NotTar)?;
-        let (data, padded) = rest.split_at_checked(size).ok_or(ArchiveError::Truncated)?;
-        bytes = padded.get(size.next_multiple_of(BLOCK) - size..).unwrap_or_default();
-        match header[156] {
-            b'L' => long = Some(trim_at_nul(data).to_vec()),
-            b'K' => long_target = Some(trim_at_nul(data).to_vec()),
-            _ => {}
-        }
-        if b"LK".contains(&header[156]) {
-            continue;
-        }
-        let target = long_target.take().unwrap_or_else(|| trim_at_nul(&header[157..257]).to_vec());
-        let account = |at: usize| {
-            String::from_utf8_lossy(trim_at_nul(&header[at..at + ACCOUNT_BYTES])).into_owned()
+
+        let header = stored.header();
+        let name = stored.path_bytes().into_owned();
+        let target = stored.link_name_bytes().unwrap_or_default().into_owned();
+        let (bytes, link) = match header.entry_type() {
+            EntryType::Link => (Some(Vec::new()), Some(Link::Hard(target))),
+            EntryType::Symlink => (Some(Vec::new()), Some(Link::Symbolic(target))),
+            EntryType::Regular if !name.ends_with(b"/") => (Some(data), None),
+            EntryType::Regular | EntryType::Directory => (None, None),
+            _ => continue,
         };
-        let prefix = match &header[257..262] {
-            b"ustar" if header[263] != b' ' => trim_at_nul(&header[345..500]),
-            _ => b"",
-        };
-        let short = trim_at_nul(&header[..NAME_BYTES]);
-        let name = match (long.take(), prefix) {
-            (Some(name), _) => name,
-            (None, b"") => short.to_vec(),
-            (None, prefix) => [prefix, b"/", short].concat(),
-        };
-        let entry = Entry {
+        let account =
+            |name: Option<&[u8]>| String::from_utf8_lossy(name.unwrap_or(b"")).into_owned();
+        entries.push(Entry {
             name,
-            mode: parse_octal(&header[100..108]).unwrap_or(0o644) as u32 & 0o7777,
-            owner: parse_octal(&header[108..116]).unwrap_or(0) as u32,
-            group: parse_octal(&header[116..124]).unwrap_or(0) as u32,
-            owner_name: account(265),
-            group_name: account(297),
-            modified_s: parse_octal(&header[136..148]).unwrap_or(0),
-            bytes: None,
-            link: None,
-        };
-        match header[156] {
-            kind @ (b'1' | b'2') => {
-                let link = if kind == b'1' { Link::Hard(target) } else { Link::Symbolic(target) };
-                entries.push(Entry { bytes: Some(Vec::new()), link: Some(link), ..entry });
-            }
-            b'5' => entries.push(entry),
-            0 | b'0' if entry.name.ends_with(b"/") => entries.push(entry),
-            0 | b'0' => entries.push(Entry { bytes: Some(data.to_vec()), ..entry }),
-            _ => {}
-        }
+            mode: header.mode().unwrap_or(0o644) & 0o7777,
+            owner: header.uid().unwrap_or(0) as u32,
+            group: header.gid().unwrap_or(0) as u32,
+            owner_name: account(header.username_bytes()),
+            group_name: account(header.groupname_bytes()),
+            modified_s: header.mtime().unwrap_or(0),
+            bytes,
+            link,
+        });
     }
-    // GNU tar accepts an archive without the end-of-archive blocks.
-    match (bytes.is_empty(), entries.is_empty()) {
-        (true, _) => Ok(entries),
-        (false, true) => Err(ArchiveError::NotTar),
-        (false, false) => Err(ArchiveError::Truncated),
-    }
+    Ok(entries)
 }
 
 /// Packs the entries into an archive.

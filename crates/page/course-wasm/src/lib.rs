@@ -22,6 +22,7 @@ static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_all
 extern "C" {
     fn file(name: &str, bytes: &[u8]);
     fn item(kind: &str, id: &str, title: &str);
+    fn built_in_drill(id: &str);
     fn step(lesson: &str, id: &str, file: &str, line: u32, solution: &str, settle_s: u32);
     fn problem(file: &str, line: u32, text: &str);
     fn warning(file: &str, line: u32, text: &str);
@@ -125,6 +126,7 @@ impl Compiler {
         let ((mut files, indexes, problems), mut warnings) = build(Indexes::default(), course);
         let mut missing = indexes.missing_content();
         if let Ok(base) = Indexes::decode(|name| self.indexes.get(name).cloned()) {
+            base.drills.iter().for_each(|it| built_in_drill(&it.id));
             let ((with_built_in, all, _), all_warnings) =
                 build(base, lesson_files::compile(&sources));
             (files, missing, warnings) = (with_built_in, all.missing_content(), all_warnings);

@@ -2,14 +2,13 @@
 
 use std::ops::RangeInclusive;
 
-use frame::board::{
+use board::{
     Board, BoardMember, Event, GroupAction, LogEntry, MemberAction, Message, MessageAction, Move,
     Outcome, PlayedMove, Property, Request, RequestState,
 };
-use frame::{MessageKind, Role};
+use primitives::{Language, MessageKind, Role, plural, texts};
 
 use crate::log::{Cell, Content, Entry, EntryState, LogGrid, Mark, NextIndex, Row, RowLook};
-use crate::{Language, plural, texts};
 
 const COLUMNS_MAX: u64 = 12;
 
@@ -392,7 +391,7 @@ pub fn move_count(count: usize, language: &Language) -> String {
 
 #[cfg(test)]
 mod tests {
-    use frame::board::Cell;
+    use board::Cell;
 
     use super::*;
 

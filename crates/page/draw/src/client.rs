@@ -2,11 +2,9 @@
 
 use crate::geometry::{Rect, rounded_rect_path};
 use crate::measure::Style;
-use crate::{
-    Context, Entity, Group, Item, Language, fitted_text, group, path_item, text_item, texts,
-    wording,
-};
-use frame::{CallView, MemberView, Outcome};
+use crate::{Context, Entity, Group, Item, fitted_text, group, path_item, text_item, wording};
+use primitives::{Language, texts};
+use world_view::{CallView, MemberView, Outcome};
 
 /// The endpoint that etcdctl uses unless told otherwise.
 const DEFAULT_ENDPOINT: &str = "127.0.0.1:2379";
@@ -89,7 +87,7 @@ pub(crate) fn draw_box(
         }
         Some(Outcome::Ok) => ("call ok", &texts(["{0}: OK, {1}", "{0}: OK", "OK"])),
         // The command has not failed yet, because etcdctl keeps trying until its timeout.
-        Some(Outcome::Failed) if call.is_some_and(|it| it.reason == frame::REFUSED_REASON) => {
+        Some(Outcome::Failed) if call.is_some_and(|it| it.reason == world_view::REFUSED_REASON) => {
             ("call bad", &texts(["no connection", "refused"]))
         }
         Some(Outcome::Failed) => ("call bad", &texts(["{0} failed", "failed"])),

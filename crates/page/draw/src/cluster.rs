@@ -9,7 +9,8 @@
 //! The effective leader is the one that reaches a quorum and so can commit. The other side of a
 //! partition may have a stale leader or a candidate with a higher term, and neither can write.
 
-use frame::{Frame, LinkTls, LinkView, MemberView, PeerView, Role, Status};
+use primitives::{Role, Status};
+use world_view::{Frame, LinkTls, LinkView, MemberView, PeerView};
 
 /// The members of one cluster, in the order of the frame.
 #[derive(Clone, Debug, PartialEq)]

@@ -7,10 +7,10 @@ use crate::measure::Style;
 use crate::member::Appearance;
 use crate::ring::{DetailsSide, LINE_HEIGHT, LOG_HEIGHT, Slot};
 use crate::{
-    Context, Entity, Group, Item, fitted_text, group, is_slow_motion, text_item, texts, votes,
-    wording,
+    Context, Entity, Group, Item, fitted_text, group, is_slow_motion, text_item, votes, wording,
 };
-use frame::{MemberView, Role};
+use primitives::{Role, texts};
+use world_view::MemberView;
 
 /// One line: its CSS class, and its variants from longest to shortest.
 pub(crate) type Note = (&'static str, Vec<String>);

@@ -6,11 +6,10 @@ use crate::layout::Layout;
 use crate::{
     Context, Drawing, Entity, Group, Item, View, client, fitted_text, flight, group, path_item,
 };
-use frame::{Frame, HostView, MessageKind};
+use primitives::MessageKind;
+use world_view::OUTSIDE;
+use world_view::{Frame, HostView};
 
-/// The `at` of a host that stands for a real client. Its `listens` names the members that it is
-/// connected to.
-pub const OUTSIDE: &str = "(outside)";
 /// In a cut link, the name for all real clients.
 pub const ALL_CLIENTS: &str = "clients";
 

@@ -8,13 +8,12 @@ use crate::client::etcdctl_verb;
 use crate::geometry::{Point, Rect, Route, cross_path, dot_path, polyline_path, rounded_rect_path};
 use crate::link::is_across_partition;
 use crate::measure::Style;
-use crate::{
-    Context, Entity, Group, Item, Language, group, is_slow_motion, path_item, plural, text_item,
-    texts, wording,
-};
+use crate::{Context, Entity, Group, Item, group, is_slow_motion, path_item, text_item, wording};
+use primitives::{Language, MessageKind as K, Micros, Status, plural, texts};
 use std::f64::consts::FRAC_PI_2;
 
-use frame::{FLIGHT_LINGER_WALL_MS, Flight, Frame, MessageKind as K, Micros, Speed, Status};
+use session_input::Speed;
+use world_view::{FLIGHT_LINGER_WALL_MS, Flight, Frame};
 
 /// Only this many of the newest messages are drawn. At high speed more would be a blur.
 const FLIGHTS_MAX: usize = 32;
@@ -287,7 +286,7 @@ fn refusal_reason(reply: &Flight, frame: &Frame) -> Option<&'static str> {
 
 /// A message's content in words, and what becomes of it.
 pub fn describe_message(flight: &Flight, frame: &Frame, language: &Language) -> String {
-    let has_leader = |it: &frame::MemberView| {
+    let has_leader = |it: &world_view::MemberView| {
         it.name == flight.to
             && it.status == Status::Running
             && !it.leader.is_empty()

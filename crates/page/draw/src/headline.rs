@@ -5,8 +5,9 @@
 use crate::cluster::{Cluster, ConfigRole, clusters, match_index};
 use crate::member::peer_name;
 use crate::quorum::describe_fault_tolerance;
-use crate::{Language, is_slow_motion, machines, plural, texts};
-use frame::{Frame, MemberView, Micros, Role, Status};
+use crate::{is_slow_motion, machines};
+use primitives::{Language, Micros, Role, Status, plural, texts};
+use world_view::{Frame, MemberView};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Headline {

@@ -4,8 +4,9 @@ use crate::geometry::{Point, Rect, Route, dot_path};
 use crate::log::EntryState;
 use crate::member::{Appearance, draw_disc, draw_timer};
 use crate::ring::MemberSize;
-use crate::{Item, Language, flight, link, log, path_item, texts};
-use frame::LinkTls;
+use crate::{Item, flight, link, log, path_item};
+use primitives::{Language, texts};
+use world_view::LinkTls;
 
 /// One line of the legend: shapes in an area of 88 by 44 around (0, 0), and their meaning.
 pub struct LegendEntry {

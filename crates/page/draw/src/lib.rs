@@ -23,11 +23,8 @@ mod headline;
 pub mod history;
 pub mod inside;
 pub mod kubernetes;
-mod language;
 mod layout;
 mod legend;
-pub mod library;
-pub mod linearizability_drill;
 mod link;
 pub mod log;
 mod machines;
@@ -56,21 +53,21 @@ pub use cluster::{Cluster, ConfigRole, PartitionSide, cluster_of, clusters};
 pub use flight::describe_message;
 pub use geometry::format_coordinate;
 pub use headline::{Headline, headline};
-pub use language::{Language, pseudo_localise};
 pub use layout::Places;
 pub use legend::{LegendEntry, legend};
 
 pub use measure::TextBox;
 pub use member::initials;
 pub use membership::MembershipChange;
-pub use primitives::{plural, texts};
 pub use quorum::{Gauge, gauge};
 pub use replay::{Highlights, Replay};
 pub use step::{Caption, Step};
 
-use frame::{Frame, MemberView, MessageKind, Role, Status};
 use geometry::Point;
 use measure::Style;
+use primitives::Language;
+use primitives::{MessageKind, Role, Status};
+use world_view::{Frame, MemberView};
 
 /// The display options set by the page.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -324,7 +321,7 @@ fn is_slow_motion(frame: &Frame) -> bool {
 pub fn placeholder_frame(members: u32) -> Frame {
     let names: Vec<String> = (1..=members).map(|n| format!("m{n}")).collect();
     let links = names.iter().flat_map(|from| {
-        names.iter().filter(move |to| *to != from).map(move |to| frame::LinkView {
+        names.iter().filter(move |to| *to != from).map(move |to| world_view::LinkView {
             from: from.clone(),
             to: to.clone(),
             cut: false,
@@ -337,7 +334,10 @@ pub fn placeholder_frame(members: u32) -> Frame {
             .iter()
             .map(|name| MemberView { name: name.clone(), ..MemberView::default() })
             .collect(),
-        hosts: vec![frame::HostView { name: "client".into(), ..frame::HostView::default() }],
+        hosts: vec![world_view::HostView {
+            name: "client".into(),
+            ..world_view::HostView::default()
+        }],
         ..Frame::default()
     }
 }

@@ -5,9 +5,10 @@ use crate::geometry::{
     Point, Rect, Route, cross_path, dot_path, polyline_path, relative_path, rounded_rect_path,
 };
 use crate::measure::Style;
-use crate::{Context, Entity, Group, Item, Language, group, path_item, text_item, texts};
-use frame::{LinkTls, LinkView};
+use crate::{Context, Entity, Group, Item, group, path_item, text_item};
+use primitives::{Language, texts};
 use std::f64::consts::PI;
+use world_view::{LinkTls, LinkView};
 
 /// The distance of each direction's click target from the line.
 const LANE_OFFSET: f64 = 6.0;

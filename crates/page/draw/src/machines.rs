@@ -8,10 +8,9 @@ use crate::layout::FOOTER_LINE;
 use crate::measure::Style;
 use crate::member::initials;
 use crate::region::Region;
-use crate::{
-    Context, Entity, Group, Item, Language, fitted_text, format_id, group, path_item, text_item,
-};
-use frame::{Frame, HostView};
+use crate::{Context, Entity, Group, Item, fitted_text, format_id, group, path_item, text_item};
+use primitives::Language;
+use world_view::{Frame, HostView};
 
 pub(crate) struct Machine<'a> {
     pub(crate) host: &'a HostView,

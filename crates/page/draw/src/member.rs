@@ -5,10 +5,11 @@ use crate::geometry::{Point, arc_path, cross_path, relative_path};
 use crate::measure::Style;
 use crate::ring::MemberSize;
 use crate::{
-    Context, Entity, Group, Item, Language, circle, fitted_text, format_id, group, is_slow_motion,
-    path_item, text_item, texts, wording,
+    Context, Entity, Group, Item, circle, fitted_text, format_id, group, is_slow_motion, path_item,
+    text_item, wording,
 };
-use frame::{MemberView, PeerView, Role, Status};
+use primitives::{Language, Role, Status, texts};
+use world_view::{MemberView, PeerView};
 
 /// The appearance of a member, which combines its role, status and place in the configuration.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use crate::cluster::clusters;
 use crate::member::peer_name;
-use crate::{Language, plural, texts};
-use frame::{Frame, PeerView};
+use primitives::{Language, plural, texts};
+use world_view::{Frame, PeerView};
 
 /// One member that was added, promoted or removed.
 #[derive(Clone, Debug, PartialEq, Eq)]

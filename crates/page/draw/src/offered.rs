@@ -3,8 +3,8 @@
 //! The user's terminal is used if it is free and on the right machine, and otherwise another one of
 //! that machine. A subshell removes the variables that would break or redirect the command.
 
-use frame::command_line::{etcdctl_calls, shadowed_variables, with_variables};
-use frame::{Frame, HostView};
+use host_query::command_line::{etcdctl_calls, shadowed_variables, with_variables};
+use world_view::{Frame, HostView};
 
 /// Variables with which a view's command would reach another cluster, or none.
 const REDIRECTING: [&str; 2] = ["ETCDCTL_API", "ETCDCTL_DISCOVERY_SRV"];

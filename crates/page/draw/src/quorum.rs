@@ -2,8 +2,8 @@
 
 use crate::cluster::{Cluster, clusters};
 use crate::headline::is_new_cluster;
-use crate::{Language, plural, texts};
-use frame::Frame;
+use primitives::{Language, plural, texts};
+use world_view::Frame;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Gauge {

@@ -6,10 +6,8 @@ use crate::headline::summarise_cluster;
 use crate::layout::{CAPTION_HEIGHT, Layout};
 use crate::machines::Machine;
 use crate::measure::Style;
-use crate::{
-    Context, Entity, Group, Item, Language, fitted_text, group, path_item, text_item, texts,
-    wording,
-};
+use crate::{Context, Entity, Group, Item, fitted_text, group, path_item, text_item, wording};
+use primitives::{Language, texts};
 
 /// A part of the diagram with its own group of members.
 pub(crate) struct Region {

@@ -6,18 +6,14 @@
 
 use std::rc::Rc;
 
-use frame::{
-    Flight, Frame, LOG_CELLS_MAX, LinkTls, LogCell, MemberView, MessageKind, Micros, PeerView,
-    Role, Status, fill,
-};
+use primitives::{LOG_CELLS_MAX, Language, MessageKind, Micros, Role, Status, fill};
 use timeline::facts::MemberIndex;
-use why::{
-    Change, ClusterState, Explanation, Mark, MemberState, Message, ProcessState, Sentence, Tone,
-    format_seconds,
-};
+use why::{ClusterState, MemberState, ProcessState, Sentence, format_seconds};
+use why_data::{Change, Explanation, Mark, Message, Tone};
+use world_view::{Flight, Frame, LinkTls, LogCell, MemberView, PeerView};
 
+use crate::Caption;
 use crate::log::NextIndex;
-use crate::{Caption, Language};
 
 /// The time of a step's last frame.
 const TRAVEL_US: Micros = 10_000;
@@ -88,7 +84,7 @@ impl Replay {
     }
 
     pub(crate) fn of_steps(
-        steps: &[why::Step],
+        steps: &[why_data::Step],
         names: &[String],
         before: &Frame,
         now: &Frame,
@@ -177,7 +173,7 @@ impl<'a> Builder<'a> {
         Some(LogCell { index, term, label: known.map(|it| it.label.clone()).unwrap_or_default() })
     }
 
-    fn step(&mut self, steps: &[why::Step], at: usize) -> Step {
+    fn step(&mut self, steps: &[why_data::Step], at: usize) -> Step {
         let step = &steps[at];
         let previous = at.checked_sub(1).map(|it| &steps[it]);
         let state = shown_state(steps, at);
@@ -207,7 +203,8 @@ impl<'a> Builder<'a> {
                 Mark::Client { program, request, member, tone } => {
                     highlights.is_unanswered = member.is_none() && *tone == Tone::Refused;
                     let member = member.map(|it| self.name(it)).unwrap_or_default();
-                    highlights.client = Some((program, why::markup::unescape(request), member));
+                    highlights.client =
+                        Some((program, why_data::markup::unescape(request), member));
                 }
                 Mark::Caveat(text) => highlights.caveat = Some(text.clone()),
                 // A leader has forgotten the votes with which it has just won.
@@ -295,7 +292,7 @@ impl<'a> Builder<'a> {
 
     fn mark_race(
         &self,
-        step: &why::Step,
+        step: &why_data::Step,
         (first, timeout_us): (MemberIndex, Micros),
         moving: &mut ClusterState,
         highlights: &mut Highlights,
@@ -421,7 +418,7 @@ impl<'a> Builder<'a> {
     fn older_indexes(&self, first_index: u64) -> Vec<u64> {
         let near = self.marked.iter().flat_map(|it| it.saturating_sub(2)..=it + 2);
         let mut older = Vec::from_iter(near.filter(|it| *it < first_index));
-        frame::sort_by(&mut older, Ord::cmp);
+        primitives::sort_by(&mut older, Ord::cmp);
         older.dedup();
         older
     }
@@ -458,7 +455,7 @@ impl<'a> Builder<'a> {
             Mark::Client { member: Some(member), tone, request, .. } if !self.is_request_sent => {
                 self.is_request_sent = true;
                 Flight {
-                    text: why::markup::unescape(request),
+                    text: why_data::markup::unescape(request),
                     lost: *tone == Tone::Lost,
                     ..between(client, self.name(*member), MessageKind::Call)
                 }
@@ -479,9 +476,9 @@ fn marked_index(mark: &Mark) -> Option<u64> {
 }
 
 /// A step's state, without the changes of its instant that only later steps tell of.
-fn shown_state(steps: &[why::Step], at: usize) -> ClusterState {
+fn shown_state(steps: &[why_data::Step], at: usize) -> ClusterState {
     let step = &steps[at];
-    let marks = |steps: &'_ [why::Step]| {
+    let marks = |steps: &'_ [why_data::Step]| {
         let same = steps.iter().filter(|it| it.state.time_us == step.state.time_us);
         Vec::from_iter(same.flat_map(|it| &it.marks).filter_map(|mark| match *mark {
             Mark::Change(member, change) => Some((usize::from(member), change)),
@@ -506,7 +503,7 @@ fn shown_state(steps: &[why::Step], at: usize) -> ClusterState {
 }
 
 /// The index and the term of each entry that a member has deleted in a step.
-fn replaced_terms(step: &why::Step, member: MemberIndex) -> impl Iterator<Item = (u64, u64)> {
+fn replaced_terms(step: &why_data::Step, member: MemberIndex) -> impl Iterator<Item = (u64, u64)> {
     let after = &step.state.members[member];
     step.before.members.get(usize::from(member)).into_iter().flat_map(move |before| {
         let pending = (before.commit + 1..=before.last_index).take(LOG_CELLS_MAX);
@@ -518,7 +515,7 @@ fn replaced_terms(step: &why::Step, member: MemberIndex) -> impl Iterator<Item =
 }
 
 /// Whether two steps are about the same append, such as one that overwrites a log and completes it.
-fn repeats_append(step: &why::Step, previous: &why::Step) -> bool {
+fn repeats_append(step: &why_data::Step, previous: &why_data::Step) -> bool {
     let link = |mark: &Mark| match *mark {
         Mark::Message { from, to, message: Message::Entries(..), .. } => Some((from, to)),
         _ => None,

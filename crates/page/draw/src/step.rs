@@ -2,7 +2,7 @@
 //!
 //! Replays, **Why?**, Inside, Members and `/registry` differ only in the picture.
 
-use frame::Micros;
+use primitives::Micros;
 
 /// A sentence and its detail. In both, backticks enclose code.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -6,8 +6,9 @@ use crate::geometry::{Rect, rounded_rect_path};
 use crate::measure::Style;
 use crate::member::initials;
 use crate::ring::{LINE_HEIGHT, Slot};
-use crate::{Context, Item, path_item, plural, text_item, texts};
-use frame::{MemberView, Role};
+use crate::{Context, Item, path_item, text_item};
+use primitives::{Role, plural, texts};
+use world_view::MemberView;
 
 /// The distance between two slots, without and with the voter's name.
 const PITCH: f64 = 11.0;

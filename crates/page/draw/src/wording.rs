@@ -2,8 +2,9 @@
 
 use crate::cluster::{Cluster, ConfigRole, cluster_of, clusters};
 use crate::headline::summarise_cluster;
-use crate::{Headline, Language, format_id, machines, texts};
-use frame::{Frame, MemberView, Micros, PeerView, Role, Status};
+use crate::{Headline, format_id, machines};
+use primitives::{Language, Micros, Role, Status, texts};
+use world_view::{Frame, MemberView, PeerView};
 
 /// The values of [`Role::as_str`] and [`Status::as_str`], marked for translation.
 const _: [&str; 9] = texts([

@@ -1,7 +1,8 @@
 //! Quorum membership with several clusters, learners, and added and removed members.
 
-use draw::{ConfigRole, Entity, Language, MembershipChange, View, clusters, draw, wording};
-use frame::{Frame, LinkView, MemberView, PeerView, Role, Status};
+use draw::{ConfigRole, Entity, MembershipChange, View, clusters, draw, wording};
+use primitives::{Language, Role, Status};
+use world_view::{Frame, LinkView, MemberView, PeerView};
 
 fn member(name: &str, id: u64, cluster_id: u64, role: Role) -> MemberView {
     MemberView {

@@ -1,8 +1,9 @@
 //! The headline in typical situations: elections, quorum loss and partitions.
 
-use draw::{Language, gauge, headline};
+use draw::{gauge, headline};
 use expect_test::{Expect, expect};
-use frame::{Frame, LinkView, MemberView, Role, Status};
+use primitives::{Language, Role, Status};
+use world_view::{Frame, LinkView, MemberView};
 
 /// Members by name, role and term, with those links cut both ways.
 fn frame(members: &[(&str, Role, u64)], cuts: &[(&str, &str)]) -> Frame {
@@ -125,7 +126,7 @@ fn a_cluster_that_never_had_a_leader_has_lost_none() {
     for member in &mut first.members[1..] {
         member.status = Status::Stopped;
     }
-    let cell = |term| frame::LogCell { index: 3, term, label: "add m3".into() };
+    let cell = |term| world_view::LogCell { index: 3, term, label: "add m3".into() };
     first.members[0].cells = vec![cell(1)];
     assert_headline(
         &first,
@@ -211,7 +212,7 @@ fn two_clusters_are_reported_separately() {
 
 #[test]
 fn lost_writes_are_reported_for_a_limited_time() {
-    let loss = |number: u64| frame::Loss {
+    let loss = |number: u64| world_view::Loss {
         time_us: 1_000_000,
         leader: "m1".into(),
         writes: (1..=number).map(|n| format!("key{n} (revision {n})")).collect(),

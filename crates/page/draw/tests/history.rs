@@ -3,8 +3,9 @@
 use draw::history::{
     Diagram, Direction, View, footnotes, get_command, layout, parse_prefix, revisions_for_width,
 };
-use draw::{Item, Language, Shape};
-use mvcc_report::{Key, Report, Revision, Version, Watcher};
+use draw::{Item, Shape};
+use primitives::Language;
+use store_report::mvcc::{Key, Report, Revision, Version, Watcher};
 
 fn put(mod_revision: i64, version: i64, value: &[u8]) -> Version {
     let value_bytes = value.len() as u64;

@@ -1,12 +1,12 @@
 //! The Kubernetes headline, and the diagram's layout for each topology and pane size.
 
-use draw::Language;
 use draw::kubernetes::{Diagram, GroupKind, Model, Rect, Reports, Shape, Tone, layout};
-use frame::control_plane::{
+use primitives::{Language, Role, Status};
+use world_view::kubernetes::control_plane::{
     ApiServerReport, Component, ComponentReport, Connection, DataDirReport, EmptyStart,
     KubeletReport, MachineReport, PODS_MAX, PodReport, PodState, RunState, Source,
 };
-use frame::{Frame, HostView, LinkView, MemberView, PeerView, Role, Status};
+use world_view::{Frame, HostView, LinkView, MemberView, PeerView};
 
 const SIZES: [(f64, f64); 18] = [
     (372.0, 200.0),
@@ -176,7 +176,7 @@ impl Session {
     fn lose_machine(&mut self, machine: usize) {
         self.reports.machines[machine] = MachineReport::default();
         let member = &mut self.frame.members[machine];
-        (member.status, member.reason) = (Status::Stopped, frame::MACHINE_LOST_REASON.into());
+        (member.status, member.reason) = (Status::Stopped, world_view::MACHINE_LOST_REASON.into());
     }
 
     fn model(&self) -> Model {

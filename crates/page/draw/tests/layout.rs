@@ -2,11 +2,10 @@
 //! and state, at desktop and phone sizes, in each language and the pseudo-locale.
 
 use draw::log::Content;
-use draw::{Drawing, Entity, Item, Language, Shape, TextBox, View, draw, pseudo_localise};
-use frame::{
-    CallView, Frame, HostView, LinkView, LogCell, MemberView, Outcome, PeerView, Role, Status,
-};
+use draw::{Drawing, Entity, Item, Shape, TextBox, View, draw};
+use primitives::{Language, Role, Status, pseudo_localise};
 use std::sync::LazyLock;
+use world_view::{CallView, Frame, HostView, LinkView, LogCell, MemberView, Outcome, PeerView};
 
 /// Panes from a small phone with large buttons to a large screen.
 pub(crate) const SIZES: [(f64, f64); 24] = [
@@ -218,7 +217,7 @@ fn sample_states(round: usize) -> impl Iterator<Item = usize> {
 #[test]
 fn text_never_overlaps_with_one_cluster_in_any_state() {
     for (round, size) in SIZES.into_iter().enumerate() {
-        for count in 1..=frame::MEMBERS_MAX {
+        for count in 1..=session_input::MEMBERS_MAX {
             for turn in sample_states(round) {
                 for same_state in [false, true] {
                     for absent in [false, true] {

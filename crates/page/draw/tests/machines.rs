@@ -1,9 +1,10 @@
 //! Drawing machines with members, without members, and with failing services.
 
 use crate::layout::{SIZES, check_drawing};
-use draw::{Drawing, Entity, Item, Language, Shape, View, draw, wording};
+use draw::{Drawing, Entity, Item, Shape, View, draw, wording};
 use expect_test::expect;
-use frame::{Frame, HostView, LinkView, MemberView, Role, Status};
+use primitives::{Language, Role, Status};
+use world_view::{Frame, HostView, LinkView, MemberView};
 
 fn host(at: usize, service: &str) -> HostView {
     let name = if at == 0 { "client".into() } else { format!("controller-{}", at - 1) };
@@ -167,7 +168,7 @@ fn etcdctl_is_drawn_on_the_client_only_for_its_own_calls_from_there() {
     {
         frame.hosts[0].at = at.into();
         frame.hosts[0].last_call =
-            Some(frame::CallView { method: method.into(), ..Default::default() });
+            Some(world_view::CallView { method: method.into(), ..Default::default() });
         let drawing = render(&frame, 900.0, 300.0);
         let mut items = drawing.groups.iter().flat_map(|group| &group.items);
         let is_label =

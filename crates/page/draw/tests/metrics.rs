@@ -1,8 +1,9 @@
 //! The charts and the alert list of the Metrics view.
 
+use draw::Shape;
 use draw::metrics::alerts::{self, State};
 use draw::metrics::{Chart, Plot, plot};
-use draw::{Language, Shape};
+use primitives::Language;
 use timeline::metrics::{Alert, AlertRule, Metrics, Point, Sample, Series, TimeRange};
 
 const MIB: u64 = 1 << 20;

@@ -1,8 +1,9 @@
 //! Snapshot tests of the diagram and its text alternative in typical situations.
 
-use draw::{Entity, Language, View, draw, wording};
+use draw::{Entity, View, draw, wording};
 use expect_test::expect;
-use frame::{Flight, Frame, LinkTls, LinkView, LogCell, MemberView, MessageKind, Role, Status};
+use primitives::{Language, MessageKind, Role, Status};
+use world_view::{Flight, Frame, LinkTls, LinkView, LogCell, MemberView};
 
 fn entry(index: u64, term: u64) -> LogCell {
     LogCell { index, term, label: "put name=Alice".into() }
@@ -265,7 +266,7 @@ fn a_lost_message_ends_in_a_cross() {
 
 #[test]
 fn every_size_keeps_every_member_inside_the_picture() {
-    for count in 1..=frame::MEMBERS_MAX {
+    for count in 1..=session_input::MEMBERS_MAX {
         for (width, height) in [(320.0, 300.0), (390.0, 460.0), (760.0, 430.0), (1600.0, 900.0)] {
             let view = View { width, height, starting: true, ..View::default() };
             let scene = draw(&draw::placeholder_frame(count), &view);

@@ -2,8 +2,8 @@
 
 use draw::sequence::elections::{Election, election_after, histogram, percentile};
 use draw::sequence::{Diagram, View, ZOOMS, layout};
-use draw::{Item, Language, Shape};
-use frame::{MessageKind as K, Role};
+use draw::{Item, Shape};
+use primitives::{Language, MessageKind as K, Role};
 use timeline::sequence::{Lane, Message, Partition, ProcessState, Sequence, StateChange};
 
 const FAULT_US: u64 = 5_000_000;

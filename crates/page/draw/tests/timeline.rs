@@ -1,9 +1,10 @@
 //! The timeline's layout: lanes, titles, markers and the axis.
 
 use ::timeline::overview::{LeaderSpan, Mark, MarkKind, Overview};
+use draw::Item;
 use draw::timeline::{Branch, ForkPoint, LANES_MAX, Layout, last_common_moment};
-use draw::{Item, Language};
-use frame::session::{Moment, RecordedInput, SessionInput, SessionLog};
+use primitives::Language;
+use session_input::{Moment, RecordedInput, SessionInput, SessionLog};
 
 const SECOND_US: u64 = 1_000_000;
 const END_US: u64 = 1800 * SECOND_US;

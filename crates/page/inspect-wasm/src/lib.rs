@@ -8,8 +8,8 @@
 mod object;
 
 use inspect::{Database, Source};
-use inspect_report::OpenError;
-use inspect_report::messages::{ListedKey, Request, Response};
+use store_report::snapshot::OpenError;
+use store_report::snapshot::messages::{ListedKey, Request, Response};
 use wasm_bindgen::prelude::*;
 
 #[cfg(target_arch = "wasm32")]

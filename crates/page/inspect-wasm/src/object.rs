@@ -3,9 +3,9 @@
 use apimachinery::recovery::{ENCRYPTED_PREFIX, Recovered, is_secret};
 use apimachinery::{Value, protobuf};
 use inspect::Pair;
-use inspect_report::messages::DecodedObject;
-use key_query::PairView;
-use key_query::{DecodedValue, ValueSegment};
+use store_report::PairView;
+use store_report::snapshot::messages::DecodedObject;
+use store_report::{DecodedValue, ValueSegment};
 
 /// Those of `k8s:enc:PROVIDER:VERSION:KEY:`.
 const ENCRYPTED_PREFIX_PARTS: usize = 5;

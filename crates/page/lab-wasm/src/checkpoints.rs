@@ -4,10 +4,10 @@
 //! their own cost as well as by the work that they save.
 
 use frame::ToLab;
-use frame::session::{Moment, SessionInput};
 use lab::Micros;
 use lab::checkpoints::{Checkpoints, Lineage, Position};
 use serde::{Deserialize, Serialize};
+use session_input::{Moment, SessionInput};
 
 use crate::conductor::{Conductor, Phase};
 use crate::hooks;
@@ -145,7 +145,7 @@ impl Conductor {
             let cache = &mut self.control.cache;
             cache.stored = Some((now_ms, present.events));
             if let Some((id, position)) = cache.index.nearest(&self.lineage, present.moment) {
-                hooks::store_checkpoint(id, frame::encode(&position));
+                hooks::store_checkpoint(id, primitives::encode(&position));
             }
         }
     }

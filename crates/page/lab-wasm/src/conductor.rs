@@ -17,14 +17,14 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 use cluster::{HostAnswer, MemberAnswer, Turn, Window, WorldOptions};
-use frame::{
-    FLIGHT_LINGER_US, FLIGHT_LINGER_WALL_MS, FromLab, KeyQuery, KeyReply, SessionOptions,
-    StepTarget, WorkerReport,
-};
+use frame::{FromLab, WorkerReport};
 use lab::answers::Answers;
 use lab::checkpoints::Lineage;
 use lab::{Lab, Micros, stepping};
 use member::{Input, MemberStatus};
+use session_input::{SessionOptions, StepTarget};
+use store_report::{KeyQuery, KeyReply};
+use world_view::{FLIGHT_LINGER_US, FLIGHT_LINGER_WALL_MS};
 
 use crate::event_loop::{BarrierBenchmark, LoadBenchmark};
 use crate::member_instance::{BatchRef, BatchReply};
@@ -38,7 +38,7 @@ const MOVE_DELAY_MS: f64 = 800.0;
 
 pub(crate) fn post(message: &FromLab) {
     if !downloads::is_blocked() {
-        hooks::post(frame::encode(message));
+        hooks::post(primitives::encode(message));
     }
 }
 
@@ -254,7 +254,7 @@ impl Conductor {
 
     fn request_status(&mut self, actor: u16) {
         let batch = BatchRef { want_status: true, ..BatchRef::default() };
-        frame::encode_into(&batch, &mut self.batch);
+        primitives::encode_into(&batch, &mut self.batch);
         self.send_batch(actor);
     }
 
@@ -390,7 +390,7 @@ impl Conductor {
             members.into_iter().map(|batch| (batch.actor, batch.turns)).collect();
         // Send the largest batch first, so that it runs while the others are being encoded.
         let size = |turns: &[Turn<Input>]| turns.iter().map(|turn| turn.items.len()).sum::<usize>();
-        frame::sort_by(&mut batches, |one, other| size(&other.1).cmp(&size(&one.1)));
+        primitives::sort_by(&mut batches, |one, other| size(&other.1).cmp(&size(&one.1)));
         let actors: Vec<u16> = batches.iter().map(|(actor, _)| *actor).collect();
         self.phase = Phase::Window { window, hosts: Vec::new(), answers: Vec::new(), batches };
         for actor in actors {
@@ -398,7 +398,7 @@ impl Conductor {
             let Phase::Window { batches, .. } = &self.phase else { break };
             let Some((_, turns)) = batches.iter().find(|(to, _)| *to == actor) else { continue };
             let batch = BatchRef { turns, ..BatchRef::default() };
-            frame::encode_into(&batch, &mut self.batch);
+            primitives::encode_into(&batch, &mut self.batch);
             self.send_batch(actor);
         }
         self.run_hosts();
@@ -472,7 +472,7 @@ impl Conductor {
 
     /// Sends a batch without inputs.
     pub(crate) fn send_query(&mut self, actor: u16, batch: &BatchRef<'_>) {
-        frame::encode_into(batch, &mut self.batch);
+        primitives::encode_into(batch, &mut self.batch);
         self.send_batch(actor);
     }
 

@@ -5,7 +5,7 @@
 
 use std::cell::Cell;
 
-use frame::session::SessionInput;
+use session_input::SessionInput;
 
 use crate::conductor::{Conductor, Phase};
 use crate::hooks;

@@ -2,15 +2,15 @@
 //! slices of wall time.
 
 use cluster::HostReply;
-use frame::session::{CheckpointReport, Seek, SessionInput};
-use frame::{
-    Action, Completion, FromLab, KeyQuery, KeyReply, LoadKind, Measurement, Speed, Step, ToLab,
-    WorkerReport,
-};
+use frame::session::{CheckpointReport, Seek};
+use frame::{FromLab, LoadKind, Measurement, ToLab, WorkerReport};
+use host_query::{Completion, Step};
 use lab::answers::Answers;
 use lab::page_server::PageServer;
 use lab::stepping::STEP_US_MAX;
 use lab::{Applied, Lab, Load, Micros};
+use session_input::{Action, SessionInput, Speed};
+use store_report::{KeyQuery, KeyReply};
 
 use crate::conductor::{Conductor, QueryPurpose, post};
 use crate::startup::StartupState;
@@ -456,7 +456,7 @@ impl Conductor {
             memory_bytes: reports.iter().map(|report| report.memory_bytes).max().unwrap_or(0),
         };
         post(&FromLab::Measured { call: measuring.call, result });
-        self.control.pace.set_speed(frame::Speed::default());
+        self.control.pace.set_speed(session_input::Speed::default());
     }
 }
 
@@ -517,11 +517,11 @@ impl PageServer for Conductor {
         self.send_key_query(query, QueryPurpose::KeyQuery { call });
     }
 
-    fn on_history_query(&mut self, call: u64, query: &mvcc_report::Query) {
+    fn on_history_query(&mut self, call: u64, query: &store_report::mvcc::Query) {
         self.request_history(call, query);
     }
 
-    fn on_inside_query(&mut self, call: u64, query: &mvcc_report::inside::Query) {
+    fn on_inside_query(&mut self, call: u64, query: &store_report::mvcc::inside::Query) {
         self.request_inside(call, query);
     }
 

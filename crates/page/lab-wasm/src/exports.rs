@@ -2,7 +2,8 @@
 
 use std::cell::RefCell;
 
-use frame::{FromLab, SessionOptions, ToLab};
+use frame::{FromLab, ToLab};
+use session_input::SessionOptions;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::conductor::{Conductor, post};
@@ -15,7 +16,7 @@ thread_local! {
 /// Handles a message from the page.
 #[wasm_bindgen]
 pub fn conductor_message(bytes: &[u8]) {
-    match frame::decode::<ToLab>(bytes) {
+    match primitives::decode::<ToLab>(bytes) {
         Ok(ToLab::Start { options, workers, opening }) => {
             start(options, workers, |conductor| conductor.boot(opening));
         }
@@ -54,14 +55,14 @@ pub fn conductor_checkpointed(is_complete: bool) {
 /// This instance's memory was overwritten with a checkpoint.
 #[wasm_bindgen]
 pub fn conductor_restored(control: &[u8]) {
-    let control = frame::decode(control).expect("this very module wrote it");
+    let control = primitives::decode(control).expect("this very module wrote it");
     with_conductor(|conductor| conductor.resume_after_restore(control));
 }
 
 /// The work that a stored checkpoint at this position would save, or -1 if it is of no use.
 #[wasm_bindgen]
 pub fn conductor_rank_stored(position: &[u8]) -> f64 {
-    let position = frame::decode(position).ok();
+    let position = primitives::decode(position).ok();
     let saved = CONDUCTOR.with_borrow(|conductor| conductor.as_ref()?.skippable_events(&position?));
     saved.map_or(-1.0, |events| events as f64)
 }
@@ -69,7 +70,7 @@ pub fn conductor_rank_stored(position: &[u8]) -> f64 {
 /// The search for a stored checkpoint has ended. Returns the id for the one that was found.
 #[wasm_bindgen]
 pub fn conductor_stored_loaded(position: Option<Vec<u8>>) -> Option<u32> {
-    let position = position.and_then(|bytes| frame::decode(&bytes).ok());
+    let position = position.and_then(|bytes| primitives::decode(&bytes).ok());
     CONDUCTOR.with_borrow_mut(|conductor| conductor.as_mut()?.finish_checkpoint_load(position))
 }
 

@@ -4,7 +4,7 @@
 //! replicated, so every running member is asked for its own.
 
 use frame::FromLab;
-use mvcc_report::{Query, Report, inside};
+use store_report::mvcc::{Query, Report, inside};
 
 use crate::conductor::{Conductor, Phase, post};
 use crate::member_instance::BatchRef;
@@ -38,7 +38,7 @@ impl PendingHistory {
         if let Some(report) = &mut self.report {
             self.others.drain(..).for_each(|other| report.add_watchers(other));
         }
-        post(&FromLab::Timeline { call: self.call, answer: frame::encode(&self.report) });
+        post(&FromLab::Timeline { call: self.call, answer: primitives::encode(&self.report) });
     }
 }
 

@@ -1,8 +1,10 @@
 //! Applies inputs, new or replayed, and reports their output to the page and the transcript.
 
-use frame::session::{DIRECT_HOST, Event, REPLAYED_CALL_MIN, RecordedInput, SessionInput};
-use frame::{CommandEnd, FromLab, LineReport, Step};
+use frame::session::{Event, REPLAYED_CALL_MIN};
+use frame::{CommandEnd, FromLab};
+use host_query::{LineReport, Step};
 use lab::{Applied, Lab, LabEvent};
+use session_input::{DIRECT_HOST, RecordedInput, SessionInput};
 
 use crate::conductor::{Conductor, post};
 use crate::remote_console;

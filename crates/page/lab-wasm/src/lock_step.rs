@@ -4,8 +4,9 @@
 //! stands until the page, which has reacted by then, asks for the next frame. If the page has entered a line
 //! or checked its goals, that frame follows at once, so that it can react to the answers too.
 
-use frame::{LINGER_US, ToLab};
+use frame::ToLab;
 use lab::Micros;
+use lesson_data::LINGER_US;
 use serde::{Deserialize, Serialize};
 
 use crate::conductor::Conductor;

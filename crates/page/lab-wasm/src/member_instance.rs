@@ -4,9 +4,9 @@ use std::cell::RefCell;
 
 use bytes::Bytes;
 use cluster::{Turn, TurnResult, restore_payloads, take_payloads};
-use frame::{KeyQuery, KeyReply};
 use member::{Input, Member, MemberStatus};
 use serde::{Deserialize, Serialize};
+use store_report::{KeyQuery, KeyReply};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::{hooks, memory_reserve};
@@ -17,7 +17,7 @@ pub(crate) struct BatchRef<'a> {
     pub(crate) turns: &'a [Turn<Input>],
     pub(crate) want_status: bool,
     pub(crate) key_query: Option<&'a KeyQuery>,
-    pub(crate) history: Option<(&'a mvcc_report::Query, member::Micros)>,
+    pub(crate) history: Option<(&'a store_report::mvcc::Query, member::Micros)>,
     pub(crate) wants_memory: bool,
 }
 
@@ -30,7 +30,7 @@ pub(crate) struct Batch {
     /// The stored state to read.
     pub(crate) key_query: Option<KeyQuery>,
     /// The History view's query, and the current time.
-    pub(crate) history: Option<(mvcc_report::Query, member::Micros)>,
+    pub(crate) history: Option<(store_report::mvcc::Query, member::Micros)>,
     /// That query is the Inside view's.
     pub(crate) wants_memory: bool,
 }
@@ -42,7 +42,7 @@ pub(crate) struct BatchReply {
     pub(crate) done: Vec<TurnResult>,
     pub(crate) status: Option<MemberStatus>,
     pub(crate) key_reply: Option<KeyReply>,
-    pub(crate) history: Option<mvcc_report::Report>,
+    pub(crate) history: Option<store_report::mvcc::Report>,
     /// Encoded, for the Inside view.
     pub(crate) memory: Vec<u8>,
     /// The sender: the worker's name, the instance ID and its batch count.
@@ -58,7 +58,7 @@ impl BatchReply {
     fn encode_into(&mut self, buffer: &mut Vec<u8>) {
         let parts = take_payloads(&mut self.done);
         let sizes: Vec<usize> = parts.iter().map(Bytes::len).collect();
-        frame::encode_into(&(sizes, &*self), buffer);
+        primitives::encode_into(&(sizes, &*self), buffer);
         parts.iter().for_each(|part| buffer.extend_from_slice(part));
     }
 
@@ -67,7 +67,7 @@ impl BatchReply {
     /// # Errors
     /// When the bytes are malformed.
     pub(crate) fn decode(bytes: &Bytes) -> Result<BatchReply, String> {
-        let (sizes, mut answer): (Vec<usize>, BatchReply) = frame::decode(bytes)?;
+        let (sizes, mut answer): (Vec<usize>, BatchReply) = primitives::decode(bytes)?;
         let start = bytes.len().saturating_sub(sizes.iter().sum());
         restore_payloads(&mut answer.done, &sizes, bytes.slice(start..))?;
         Ok(answer)
@@ -104,7 +104,7 @@ pub fn seat_init(name: String, instance: f64) {
 /// completed turns.
 #[wasm_bindgen]
 pub fn seat_run(bytes: &[u8]) {
-    let batch: Batch = match frame::decode(bytes) {
+    let batch: Batch = match primitives::decode(bytes) {
         Ok(batch) => batch,
         Err(text) => panic!("{text}"),
     };
@@ -120,7 +120,7 @@ pub fn seat_run(bytes: &[u8]) {
         answer.key_reply = batch.key_query.and_then(|look| slot.member.look(&look));
         match batch.history {
             Some((query, now)) if batch.wants_memory => {
-                answer.memory = mvcc_report::inside::Memory::encode(
+                answer.memory = store_report::mvcc::inside::Memory::encode(
                     slot.member.read_memory(&query, now).as_ref(),
                 );
             }

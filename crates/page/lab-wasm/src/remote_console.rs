@@ -10,7 +10,7 @@ use cluster::{
     Actor, Console, ConsoleTurn, HostInput, HostOptions, HostOutput, HostQuery, HostReply, Micros,
     Prompt,
 };
-use frame::Action;
+use session_input::Action;
 
 use crate::{downloads, hooks};
 
@@ -35,7 +35,7 @@ pub(crate) struct RemoteConsole {
 
 impl RemoteConsole {
     pub(crate) fn new(machine: u16, options: &HostOptions, has_trapped: Rc<Cell<bool>>) -> Self {
-        hooks::add_machine(frame::encode(options), options.has_kubernetes);
+        hooks::add_machine(primitives::encode(options), options.has_kubernetes);
         let first = Prompt { user: "root".into(), cwd: options.cwd.clone(), ..Prompt::default() };
         let last = ConsoleTurn { prompts: vec![first], ..ConsoleTurn::default() };
         RemoteConsole { machine, last, has_trapped }
@@ -45,7 +45,7 @@ impl RemoteConsole {
         if reply.is_none() && !downloads::check_blocked() {
             self.has_trapped.set(true);
         }
-        Some(frame::decode(&reply?).expect("the console of this very build wrote it"))
+        Some(primitives::decode(&reply?).expect("the console of this very build wrote it"))
     }
 }
 
@@ -54,7 +54,7 @@ impl Actor for RemoteConsole {
     type Output = HostOutput;
 
     fn turn(&mut self, now: Micros, inputs: Vec<HostInput>) -> Vec<HostOutput> {
-        let reply = hooks::machine_turn(self.machine, &frame::encode(&(now, inputs)));
+        let reply = hooks::machine_turn(self.machine, &primitives::encode(&(now, inputs)));
         let turn = self.decode_reply(reply);
         if !self.is_blocked() {
             self.last = turn.unwrap_or_default();
@@ -85,12 +85,12 @@ impl Console for RemoteConsole {
         let query = || {
             self.decode_reply(hooks::ask_machine(
                 self.machine,
-                frame::encode(&question),
+                primitives::encode(&question),
                 is_journalled,
             ))
         };
         hooks::machines_are_ready().then(query).flatten().unwrap_or_else(|| match question {
-            HostQuery::Complete { .. } => HostReply::Completion(frame::Completion::default()),
+            HostQuery::Complete { .. } => HostReply::Completion(host_query::Completion::default()),
             HostQuery::Judge { .. } => HostReply::Judged(Err(NO_ANSWER.into())),
             HostQuery::BeginStep { .. } => HostReply::StepBegun,
             HostQuery::ClientEvents { .. } => HostReply::ClientEvents(Vec::new(), Vec::new()),

@@ -6,11 +6,13 @@
 
 use std::collections::VecDeque;
 
-use frame::session::{Event, Moment, RecordedInput, Seek, SeekResult};
-use frame::{FromLab, Step, ToLab};
+use frame::session::{Event, Seek, SeekResult};
+use frame::{FromLab, ToLab};
+use host_query::Step;
 use lab::checkpoints::Lineage;
 use lab::{Micros, Pace};
 use serde::{Deserialize, Serialize};
+use session_input::{Moment, RecordedInput};
 
 use crate::checkpoints::CheckpointCache;
 use crate::conductor::{Conductor, Phase, post};
@@ -92,7 +94,7 @@ impl Conductor {
             Some((id, _)) => {
                 self.control.cache.index.touch(id);
                 self.phase = Phase::Restore;
-                hooks::restore_checkpoint(id, frame::encode(&self.control));
+                hooks::restore_checkpoint(id, primitives::encode(&self.control));
             }
             None => self.forget_calls(),
         }

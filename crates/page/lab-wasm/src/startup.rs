@@ -5,10 +5,10 @@
 //! loaded, and runs at maximum speed. It therefore produces the same cluster every time, as
 //! `etcd-lab sh` does.
 
-use frame::session::SessionInput;
-use frame::{FromLab, OpeningScript, Speed};
+use frame::{FromLab, OpeningScript};
 use lab::Micros;
 use lab::page_server::PageServer;
+use session_input::{SessionInput, Speed};
 
 use crate::conductor::Conductor;
 use crate::{hooks, remote_console};

@@ -2,8 +2,8 @@
 //!
 //! The author's id always wins. Otherwise a new built-in item could break a course that is in use.
 
-use draw::library::Category;
 use lesson::{Course, Problem, Sources};
+use lesson_data::library::Category;
 
 use crate::Indexes;
 
@@ -156,7 +156,7 @@ mod tests {
         let mut built_in = Indexes::default();
         built_in.index.lessons = cards(["v1", "new", "v2"], "built-in");
         let lessons = vec!["v1".into(), "new".into()];
-        built_in.contents.paths.push(draw::library::Path { lessons, ..Default::default() });
+        built_in.contents.paths.push(lesson_data::library::Path { lessons, ..Default::default() });
         let mut course = Course::default();
         course.index.lessons = cards(["v1", "own", "mine"], "own");
 

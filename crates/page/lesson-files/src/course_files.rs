@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use lesson::Sources;
-use miniz_oxide::inflate::decompress_to_vec_with_limit;
-use rawzip::{CompressionMethod, ZipArchive};
+use zip_files::Archive;
 
 /// For each file that may be read, this many others may be named.
 const NAMES_PER_FILE: usize = 10;
@@ -97,28 +96,11 @@ impl CourseFiles {
     pub fn add_archive(&mut self, name: &str, bytes: &[u8]) -> Result<(), CourseError> {
         let stem = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
         let dir = if self.files.is_empty() { String::new() } else { format!("{stem}/") };
-        let archive = ZipArchive::from_slice(bytes).map_err(|_| CourseError::BadArchive)?;
-        for header in archive.entries() {
-            let header = header.map_err(|_| CourseError::BadArchive)?;
-            let path = primitives::text::decode_zip_path(header.file_path().as_bytes());
-            if path.ends_with('/') {
-                continue;
-            }
-            let size = header.uncompressed_size_hint();
-            let unpack = || {
-                let entry = archive.get_entry(header.wayfinder()).ok()?;
-                let content = match header.compression_method() {
-                    CompressionMethod::STORE => entry.data().to_vec(),
-                    CompressionMethod::DEFLATE => {
-                        decompress_to_vec_with_limit(entry.data(), size as usize).ok()?
-                    }
-                    _ => return None,
-                };
-                (rawzip::crc32(&content) == header.crc32()).then_some(content)
-            };
-            let path = format!("{dir}{}", path.trim_start_matches("./"));
-            let size = size.max(header.compressed_size_hint());
-            self.add(&path, size, || unpack().ok_or(CourseError::BadArchive))?;
+        let archive = Archive::open(bytes).or(Err(CourseError::BadArchive))?;
+        for file in archive.files() {
+            let file = file.or(Err(CourseError::BadArchive))?;
+            let path = format!("{dir}{}", file.path.trim_start_matches("./"));
+            self.add(&path, file.size_bytes(), || file.unpack().or(Err(CourseError::BadArchive)))?;
         }
         Ok(())
     }

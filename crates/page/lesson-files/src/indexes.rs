@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use draw::library::{Category, Contents, SearchDocument, TEACHER_AUDIENCE};
 use drills::Pattern;
 use lesson::{BundleFile, CATALOGUE_FILE, FIRST_LANGUAGE, INDEX_FILE};
 use lesson_data::LessonIndex;
+use lesson_data::library::{Category, Contents, SearchDocument, TEACHER_AUDIENCE};
 use practice::Catalogue;
 
 use crate::{DRILLS_FILE, LIBRARY_FILE};

@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use draw::library::{Category, Contents, DrillCard, Path, SearchDocument};
 use drills::Pattern;
 use lesson::{BundleFile, Course, FIRST_LANGUAGE, Keyword, Problem, Sources};
+use lesson_data::library::{Category, Contents, DrillCard, Path, SearchDocument};
 use lesson_data::{Block, Inline, Lesson, Question, Scene, SceneText};
 
 /// The file's source name, relative to the page.

@@ -7,12 +7,12 @@ use bytes::Bytes;
 use host_query::{
     CheckContext, ClientEvent, ClientTally, Completion, RemoteTerm, Step, StepEvaluation,
 };
-use key_query::{KeyQuery, KeyReply};
 use member_config::{DiskFile, KeyFiles};
 use primitives::Micros;
 use proto::{Metadata, Profile, Status};
 use serde::{Deserialize, Serialize};
 use session_input::Action;
+use store_report::{KeyQuery, KeyReply};
 
 use crate::firewall::Firewall;
 use crate::{Actor, MemberEnd, MemberEvent, MemberStart, OpenSocket, Socket};

@@ -9,7 +9,12 @@ use std::ops::Range;
 
 /// A word as it can be typed.
 pub fn quote(word: &str) -> String {
-    if is_plain(word) { word.into() } else { format!("'{}'", Quote::Single.escape(word)) }
+    if is_plain(word) { word.into() } else { single_quote(word) }
+}
+
+/// Like [`quote`], also for a word that needs no quotes.
+pub fn single_quote(word: &str) -> String {
+    format!("'{}'", Quote::Single.escape(word))
 }
 
 /// Like [`quote`], but in double quotes if those are enough.

@@ -3,9 +3,9 @@
 //!
 //! Checks are expressions in the language of crate `judge`. This module only carries them as text.
 
-use key_query::KeyReply;
 use primitives::{Micros, Role, Status};
 use serde::{Deserialize, Serialize};
+use store_report::KeyReply;
 
 /// One step: the values to save at its start, and the goals to meet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

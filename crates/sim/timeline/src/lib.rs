@@ -26,7 +26,7 @@ pub enum Query {
     Overview(overview::Query),
     Sequence(sequence::Query),
     /// Answered by the members, not by the world.
-    History(mvcc_report::Query),
+    History(store_report::mvcc::Query),
     Metrics(metrics::TimeRange),
     /// Answered by `etcd-lab up`.
     Requests(requests::Query),
@@ -36,8 +36,8 @@ pub enum Query {
     },
     /// Answered with [`membership::Report`].
     Membership,
-    /// Answered by one member and the world, with [`mvcc_report::inside::Report`].
-    Inside(mvcc_report::inside::Query),
+    /// Answered by one member and the world, with [`store_report::mvcc::inside::Report`].
+    Inside(store_report::mvcc::inside::Query),
     /// Answered with [`events::Events`].
     Events,
     /// Answered with all [`facts::Facts`], including the machines' inspections.

@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 pub use host_query::{
     Failure, FailureKind, Invocation, Manifest, StaticPods, Unit, UnitLoadError, UnitResult,
 };
-use kube_report::control_plane::MachineReport;
-use kube_report::storage::StorageReport;
 use primitives::Micros;
 use serde::{Deserialize, Serialize};
 use timeline::facts::TypedLine;
+use world_view::kubernetes::control_plane::MachineReport;
+use world_view::kubernetes::storage::StorageReport;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Inspection {

@@ -3,8 +3,8 @@
 use timeline::facts::{Call, ErrorKind, Facts, Request, Run, WriteFact, WriteKind};
 
 use crate::draft::{Draft, Probe};
-use crate::markup::quote;
 use crate::{Sentence, fill, say};
+use why_data::markup::quote;
 
 pub fn login_name(run: &Run) -> Option<&str> {
     run.calls.iter().find_map(|call| match &call.request {

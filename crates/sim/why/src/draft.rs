@@ -11,7 +11,8 @@ use timeline::sequence::ProcessState;
 
 pub use crate::probe::Probe;
 use crate::step_order::Shows;
-use crate::{Explanation, Mark, Message, Sentence, Step, fill, format_seconds, markup, say};
+use crate::{Sentence, fill, format_seconds, say};
+use why_data::{Explanation, Mark, Message, Step, markup};
 
 /// With more faults than this, those that took members down in the same way share a step.
 const SEPARATE_FAULTS_MAX: usize = 3;

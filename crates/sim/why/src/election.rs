@@ -13,7 +13,8 @@ use crate::model::{
     Model, SLOW_DISK_US, faults_between, member_with_id, peer_with_id, quorum_of, voters_of,
 };
 use crate::rounds::{Round, TimerOrder, rounds, tell_rounds, timeout_us};
-use crate::{Change, Mark, Message, Sentence, fill, member, say};
+use crate::{Sentence, fill, member, say};
+use why_data::{Change, Mark, Message};
 
 /// A new leader repairs its followers' logs within this time.
 const REPAIR_US: Micros = 1_000_000;
@@ -322,7 +323,7 @@ pub fn tell_new_leader(draft: &mut Draft<'_>, win: &RaftFact) {
 /// A member can be seen to step down only if the step before shows it as a leader.
 pub fn tell_missing_wins(draft: &mut Draft<'_>) {
     let steps = &draft.out.steps;
-    let missing_win = |step: &crate::Step| {
+    let missing_win = |step: &why_data::Step| {
         let time_us = step.state.time_us;
         let earlier = steps.iter().map(|it| it.state.time_us).filter(|it| *it < time_us).max()?;
         let raft = || draft.facts.raft.iter();

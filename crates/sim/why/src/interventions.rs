@@ -4,8 +4,9 @@ use primitives::Micros;
 use timeline::facts::{Facts, Fault, FaultKind, Link, MemberIndex};
 
 use crate::draft::Draft;
+use crate::fill;
 use crate::model::{quorum_of, voters_of};
-use crate::{Mark, Message, Step, fill};
+use why_data::{Mark, Message, Step};
 
 /// More dropped messages than this would crowd out the other steps.
 const DROPS_MAX: usize = 3;

@@ -9,11 +9,12 @@ use timeline::facts::{
 };
 
 use crate::draft::{Draft, Probe};
-use crate::markup::quote;
 use crate::model::{Model, SLOW_DISK_US, faults_between};
 use crate::unavailable::can_connect;
+use why_data::markup::quote;
 
-use crate::{Mark, Sentence, fill, say};
+use crate::{Sentence, fill, say};
+use why_data::Mark;
 
 /// One key's part of a write.
 #[derive(Clone, Copy)]

@@ -30,7 +30,6 @@ pub use primitives::Sentence;
 use primitives::{Micros, fill};
 pub use timeline::facts::{ClusterState, Facts, MemberState, Timer, TypedLine};
 pub use timeline::sequence::ProcessState;
-pub use why_data::*;
 
 pub use narration::{has_slow_disk, narrate, was_refused};
 pub use replay::{replay, replay_election, replay_step};

@@ -13,7 +13,8 @@ use crate::model::{
     Model, SLOW_DISK_US, faults_between, member_with_id, peer_with_id, quorum_of, voters_of,
 };
 use crate::request::{holders, tell_proposal, tell_sending};
-use crate::{Change, Mark, Message, Sentence, election, fill, say};
+use crate::{Sentence, election, fill, say};
+use why_data::{Change, Mark, Message};
 
 /// A disk that takes this long makes its member fall behind.
 const LAGGING_DISK_US: Micros = 100_000;

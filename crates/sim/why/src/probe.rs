@@ -4,7 +4,7 @@
 
 use primitives::{fill, texts};
 
-use crate::Check;
+use why_data::Check;
 
 /// A command, and a sentence with `{0}` for it.
 #[derive(Clone, Copy)]

@@ -5,7 +5,8 @@ use timeline::facts::{Call, ErrorKind, Request, Run};
 use crate::draft::{Draft, Probe};
 use crate::request::ClientMark;
 use crate::request::{member_name, tell_sending};
-use crate::{Tone, access, fill, keys, markup, membership};
+use crate::{access, fill, keys, membership};
+use why_data::{Tone, markup};
 
 pub(crate) fn explain_refusal<'f>(
     draft: &mut Draft<'f>,

@@ -5,7 +5,8 @@ use primitives::Micros;
 use timeline::facts::{Answer, Facts, RaftEvent, Run};
 
 use crate::draft::Draft;
-use crate::{Explanation, Mark, Message, Step, election, member, request};
+use crate::{election, member, request};
+use why_data::{Explanation, Mark, Message, Step};
 
 /// A command that ended earlier is no longer what the user is looking at.
 const RECENT_US: Micros = 2_000_000;

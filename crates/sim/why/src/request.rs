@@ -8,13 +8,11 @@ use timeline::facts::{
 use timeline::sequence::ProcessState;
 
 use crate::draft::Draft;
-use crate::markup::quote;
 use crate::model::{faults_between, member_with_id, peer_with_id, quorum_of, voters_of};
 use crate::refusal::explain_refusal;
-use crate::{
-    Effect, Mark, Message, Sentence, Step, Tone, fill, format_seconds, keys, markup, say,
-    unavailable, v2,
-};
+use crate::{Sentence, fill, format_seconds, keys, say, unavailable, v2};
+use why_data::markup::quote;
+use why_data::{Effect, Mark, Message, Step, Tone, markup};
 
 const NOTICEABLE_US: Micros = 300_000;
 

@@ -10,7 +10,8 @@ use timeline::facts::{
 use crate::draft::Draft;
 use crate::interventions::forced_timeouts;
 use crate::model::{member_with_id, quorum_of, voters_of};
-use crate::{Change, Mark, Message, fill, format_seconds, say};
+use crate::{fill, format_seconds, say};
+use why_data::{Change, Mark, Message};
 
 /// One request for votes or pre-votes, and its answers.
 pub(crate) struct Round<'f> {

@@ -2,8 +2,9 @@
 
 use timeline::facts::{ClusterState, MemberIndex, MemberState};
 
+use crate::Sentence;
 use crate::draft::Draft;
-use crate::{Sentence, Step};
+use why_data::Step;
 
 /// Whether a state shows a change.
 pub(crate) type Shows = Box<dyn Fn(&ClusterState) -> bool>;

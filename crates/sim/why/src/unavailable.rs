@@ -13,7 +13,8 @@ use crate::request::ClientMark;
 use crate::request::{
     is_handshake, is_write, member_name, needs_all_endpoints, tell_proposal, tell_sending,
 };
-use crate::{ProcessState, Sentence, Tone, election, fill, format_seconds, say};
+use crate::{ProcessState, Sentence, election, fill, format_seconds, say};
+use why_data::Tone;
 
 /// No follower campaigns sooner after its leader has failed.
 pub const ELECTION_TIMEOUT_US: Micros = 1_000_000;

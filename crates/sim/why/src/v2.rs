@@ -3,10 +3,11 @@
 use timeline::facts::{Call, Run};
 
 use crate::draft::{Draft, Probe};
-use crate::markup::quote;
 use crate::request::ClientMark;
 use crate::request::{failed_calls, member_name, tell_proposal, tell_sending};
-use crate::{Tone, fill, keys, say, unavailable};
+use crate::{fill, keys, say, unavailable};
+use why_data::Tone;
+use why_data::markup::quote;
 
 /// Blames the line that chose the API version, if one did.
 pub fn tell_api_choice(draft: &mut Draft<'_>, run: &Run) {

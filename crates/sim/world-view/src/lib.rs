@@ -4,6 +4,7 @@
 //! Times are virtual microseconds since the session's start unless a name says otherwise.
 
 mod data_dir;
+pub mod kubernetes;
 
 pub use data_dir::{DataDirReport, EmptyStart};
 
@@ -285,3 +286,6 @@ pub enum Outcome {
     /// It timed out or its connection broke: it may or may not have taken effect.
     Unknown,
 }
+
+/// The place of a host that is a real client, outside of the simulation.
+pub const OUTSIDE: &str = "(outside)";

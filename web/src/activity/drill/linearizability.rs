@@ -10,7 +10,7 @@ use crate::browser::language::{current_language, fill, say};
 use crate::browser::random_seed;
 use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
-use draw::linearizability_drill::{
+use drills::linearizability::{
     CLIENTS, Operation, TICKS, client_name, explain_violation, find_mistake, find_moments,
     generate, initial_moments, is_linearizable, next_seed, order,
 };

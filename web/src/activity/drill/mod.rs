@@ -14,7 +14,7 @@ use super::workbench::Workbench;
 use super::workbench::layout::Layout;
 use crate::widgets::ByIdentity;
 use drills::{Feedback, Pattern, View};
-use frame::{Drill, GoalView};
+use host_query::{Drill, GoalView};
 use std::rc::Rc;
 use update::DrillEvent;
 

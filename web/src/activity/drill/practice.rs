@@ -13,9 +13,9 @@ use crate::browser::storage::Stores;
 use crate::browser::{random_seed, today};
 use crate::session::section::Section;
 use crate::widgets::button::button;
-use draw::library::Category;
-use draw::texts;
 use drills::{Command, Focus, Knowledge, Level, Pattern, Strength};
+use lesson_data::library::Category;
+use primitives::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 

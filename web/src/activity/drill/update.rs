@@ -18,8 +18,9 @@ use crate::session::params::Params;
 use crate::session::section::Section;
 use crate::views::Tab;
 use drills::{Pattern, View, handle_request};
-use frame::session::{Moment, RecordedInput, SessionInput};
-use frame::{Action, Drill, DrillQuery, Speed, StepEvaluation, ToLab};
+use frame::ToLab;
+use host_query::{Drill, DrillQuery, StepEvaluation};
+use session_input::{Action, Moment, RecordedInput, SessionInput, Speed};
 use std::rc::Rc;
 
 /// In the tab's storage: the drill that had help or a mistake last, and which. With a drill's id and

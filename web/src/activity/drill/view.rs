@@ -17,9 +17,9 @@ use crate::widgets::menu::render_menu;
 use crate::widgets::reveal::use_reveal;
 use crate::widgets::text::{render_command_line, render_sentence};
 use crate::widgets::{goals, render_if};
-use draw::texts;
 use drills::{Feedback, Pattern, Values};
-use frame::{Drill, GoalView};
+use host_query::{Drill, GoalView};
+use primitives::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 

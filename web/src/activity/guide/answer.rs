@@ -75,18 +75,9 @@ pub(crate) fn AnswerField(props: &Props) -> Html {
 
 /// The command that gives an answer; `None` for a blank one.
 fn answer_command(name: &str, value: &str) -> Option<String> {
-    let word = |text: &str| {
-        let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:".contains(c);
-        let text = text.replace(char::is_control, " ");
-        let text = text.trim();
-        if text.chars().all(is_plain) {
-            text.into()
-        } else {
-            format!("'{}'", text.replace('\'', r"'\''"))
-        }
-    };
-    let value: String = word(value);
-    (!value.is_empty()).then(|| format!("lab answer {} {value}", word(name)))
+    let value = value.replace(char::is_control, " ");
+    let value = value.trim();
+    (!value.is_empty()).then(|| host_query::command_line::join(&["lab", "answer", name, value]))
 }
 
 #[cfg(test)]

@@ -3,7 +3,9 @@
 //! Goals are checked after every command, and once per second of virtual time.
 
 use crate::activity::update::Update;
-use frame::{Frame, Step, ToLab};
+use frame::ToLab;
+use host_query::Step;
+use world_view::Frame;
 
 const INTERVAL_US: u64 = 1_000_000;
 

@@ -2,7 +2,7 @@
 
 use crate::browser::storage::Stores;
 use drills::{Attempt, Knowledge, Pattern};
-use frame::{DrillOutcome, DrillPreferences, DrillQuery, DrillResult};
+use host_query::{DrillOutcome, DrillPreferences, DrillQuery, DrillResult};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) const RESULTS_KEY: &str = "etcd-lab.drills";

@@ -9,8 +9,8 @@ use crate::activity::workbench::page::PageState;
 use crate::browser::storage::Stores;
 use crate::session::params::LessonLink;
 use crate::session::stored::{self, Summary};
-use draw::library::{Contents, Path, is_demonstration};
-use frame::{Chapter, LessonCard, LessonIndex};
+use lesson_data::library::{Contents, Path, is_demonstration};
+use lesson_data::{Chapter, LessonCard, LessonIndex};
 
 #[derive(Clone, Copy)]
 pub(crate) struct Course<'c> {
@@ -147,7 +147,7 @@ impl super::Learner {
 mod tests {
     use super::*;
     use crate::activity::learner::progress::StepOutcome;
-    use draw::library::TEACHER_AUDIENCE;
+    use lesson_data::library::TEACHER_AUDIENCE;
 
     /// The next lesson once these are finished, in this order.
     fn next(path: Option<&str>, finished: &[&str]) -> Option<String> {

@@ -3,7 +3,7 @@
 
 use crate::browser::storage::Stores;
 use crate::session::params::is_scenario;
-use frame::LessonCard;
+use lesson_data::LessonCard;
 use std::collections::BTreeMap;
 
 /// How a step was done.

@@ -19,9 +19,9 @@ use crate::session::stored::{self, HAS_STAND_INS, SESSION_PREFIX, Summary};
 use crate::terminal::editor::view::draft::{DRAFT_PREFIX, drafts_of};
 use crate::terminal::line_editor::HISTORY_PREFIX;
 use bytes::Bytes;
-use frame::session::{RecordedInput, SessionInput};
 use session_format::file::{self, UploadPolicy};
 use session_format::{Session, escape, unescape};
+use session_input::{RecordedInput, SessionInput};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 

@@ -3,9 +3,9 @@
 
 use super::drill_results::Results;
 use super::next::Course;
-use draw::library::DrillCard;
 use drills::{Focus, INTERVALS_DAYS, Pattern};
-use frame::LessonCard;
+use lesson_data::LessonCard;
+use lesson_data::library::DrillCard;
 
 const LESSON_DRILLS_MAX: usize = 3;
 
@@ -76,8 +76,8 @@ mod tests {
     use super::*;
     use crate::activity::learner::drill_results::Outcome;
     use crate::activity::learner::progress::{Progress, StepOutcome};
-    use draw::library::Contents;
-    use frame::LessonIndex;
+    use lesson_data::LessonIndex;
+    use lesson_data::library::Contents;
 
     #[test]
     fn a_lessons_topic_is_due_sooner_after_help_and_only_until_it_is_practised() {

@@ -5,7 +5,9 @@
 
 use super::Phase;
 use super::update::LessonUpdate;
-use frame::{Action, CTRL_C, CTRL_D, LessonStep, ToLab};
+use frame::ToLab;
+use lesson_data::{CTRL_C, CTRL_D, LessonStep};
+use session_input::Action;
 
 /// The virtual time that a command gets during a hold. It is fixed, so that a slow browser loses no
 /// more of an election timeout than a fast one.

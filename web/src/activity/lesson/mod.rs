@@ -31,9 +31,10 @@ use crate::session::params::{LessonLink, is_scenario};
 use crate::widgets::ByIdentity;
 use assigned::Terms;
 use comparison::{Standing, compare};
-use draw::library::Category;
 use exam::ExamState;
-use frame::{CardText, GoalView, HighlightTarget, Lesson, LessonCard, LessonStep, Value};
+use host_query::{GoalView, Value};
+use lesson_data::library::Category;
+use lesson_data::{CardText, HighlightTarget, Lesson, LessonCard, LessonStep};
 pub(crate) use player::{ConsoleStatus, Player};
 use practice::{Condition, Experiment, Guidance};
 use sequence::Watching;
@@ -300,9 +301,9 @@ impl LessonState {
     }
 
     /// The question that is answered after a step.
-    pub(crate) fn question(&self, run: &Run) -> Option<why::Question> {
+    pub(crate) fn question(&self, run: &Run) -> Option<why_data::Question> {
         let words = self.guidance(run)?.question.as_ref()?;
-        why::Question::parse(&Vec::from_iter(words.split_whitespace())).ok()
+        why_data::Question::parse(&Vec::from_iter(words.split_whitespace())).ok()
     }
 
     /// Whether the learner's request is followed after a step.
@@ -322,7 +323,7 @@ impl LessonState {
 
     /// Whether an ordinary lesson says what to do, so that the stage makes no suggestions.
     pub(crate) fn is_guiding(&self) -> bool {
-        self.category() == draw::library::Category::Lessons
+        self.category() == lesson_data::library::Category::Lessons
     }
 
     /// Whether the open step's prediction is still waiting for the learner's bet.
@@ -368,7 +369,7 @@ impl LessonState {
     }
 
     /// Whether the open lesson is an ordinary one, an incident or an exam's task.
-    pub(crate) fn category(&self) -> draw::library::Category {
+    pub(crate) fn category(&self) -> lesson_data::library::Category {
         library_category(&self.link.lesson)
     }
 
@@ -378,7 +379,7 @@ impl LessonState {
 
     /// Whether the open lesson is at its quiz and summary.
     pub(crate) fn is_at_end(&self) -> bool {
-        let is_lesson = self.category() == draw::library::Category::Lessons;
+        let is_lesson = self.category() == lesson_data::library::Category::Lessons;
         is_lesson && self.lesson.is_some() && self.current_step().is_none()
     }
 

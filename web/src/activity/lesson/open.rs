@@ -20,11 +20,11 @@ use crate::browser::storage::Stores;
 use crate::session::params::{LessonLink, is_scenario};
 use crate::session::stored::{self, Summary};
 use crate::widgets::ByIdentity;
-use draw::library::is_demonstration;
-use frame::session::SessionInput;
-use frame::{Lesson, LessonCard, Scene};
+use lesson_data::library::is_demonstration;
+use lesson_data::{Lesson, LessonCard, Scene};
 use practice::{Guidance, Reference, Scenario};
 use session_format::Session;
+use session_input::SessionInput;
 use std::rc::Rc;
 
 pub(crate) type Loaded = (Lesson, Vec<Guidance>);
@@ -96,8 +96,10 @@ impl File {
 
     pub(crate) fn decode(&self, bytes: Result<Vec<u8>, String>) -> Result<Loaded, String> {
         let loaded = bytes.and_then(|bytes| {
-            let Some((id, variant)) = self.variant.clone() else { return frame::decode(&bytes) };
-            let variant = frame::decode::<Vec<Loaded>>(&bytes)?.into_iter().nth(variant);
+            let Some((id, variant)) = self.variant.clone() else {
+                return primitives::decode(&bytes);
+            };
+            let variant = primitives::decode::<Vec<Loaded>>(&bytes)?.into_iter().nth(variant);
             let (lesson, guidance) = variant.ok_or("the file is from another version")?;
             Ok((Lesson { id, ..lesson }, guidance))
         });

@@ -25,10 +25,12 @@ use crate::activity::workbench::page::PageEvent;
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::language::fill;
 use crate::session::HOST;
-use draw::library::Category;
-use frame::session::SessionInput;
-use frame::{Action, CTRL_C, CTRL_D, HighlightTarget, Speed, StepEvaluation, ToLab};
+use frame::ToLab;
+use host_query::StepEvaluation;
+use lesson_data::library::Category;
+use lesson_data::{CTRL_C, CTRL_D, HighlightTarget};
 use practice::Experiment;
+use session_input::{Action, SessionInput, Speed};
 use std::rc::Rc;
 
 /// The wall-clock delay before each visibly played line, so that the previous output can be read.
@@ -397,7 +399,7 @@ fn on_step_ready(update: &mut LessonUpdate<'_>) {
 
 pub(super) fn play_solution(
     update: &mut LessonUpdate<'_>,
-    step: &frame::LessonStep,
+    step: &lesson_data::LessonStep,
     is_quiet: bool,
 ) {
     if timed::is_open(update) {
@@ -409,7 +411,7 @@ pub(super) fn play_solution(
 
 /// The membership view previews each change, which would give a prediction away. So there it opens
 /// only once the step has passed.
-fn opening_highlights(step: &frame::LessonStep) -> Vec<HighlightTarget> {
+fn opening_highlights(step: &lesson_data::LessonStep) -> Vec<HighlightTarget> {
     let is_shown =
         |it: &&HighlightTarget| **it != HighlightTarget::Membership || step.prediction.is_none();
     step.highlights.iter().filter(is_shown).cloned().collect()

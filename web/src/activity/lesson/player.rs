@@ -1,7 +1,7 @@
 //! Enters console lines as a user would: each once the previous one has finished, needs a
 //! continuation, or reads input. Lesson tests use the native equivalent, `lab::typing`. Pure.
 
-use frame::{CONTROL_KEY_DELAY_US, CTRL_C, CTRL_D, LINGER_US};
+use lesson_data::{CONTROL_KEY_DELAY_US, CTRL_C, CTRL_D, LINGER_US};
 use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -17,8 +17,9 @@ use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::activity::workbench::{Event, Workbench};
 use crate::session::branches::{Branch, BranchEvent, SeekTarget};
-use frame::session::{Moment, RecordedInput, SessionInput};
-use frame::{CTRL_C, CTRL_D, Lesson, Micros};
+use lesson_data::{CTRL_C, CTRL_D, Lesson};
+use primitives::Micros;
+use session_input::{Moment, RecordedInput, SessionInput};
 use std::rc::Rc;
 
 /// The id under which the end of a lesson is recorded, as in its URL.
@@ -419,7 +420,7 @@ pub(super) fn sync_step_with_log(update: &mut LessonUpdate<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frame::LessonStep;
+    use lesson_data::LessonStep;
 
     /// `#ID` begins a step, `~LINE` is hidden, and any other line was typed. Each trailing dot is
     /// a pause of a minute before the input.

@@ -9,9 +9,11 @@ use crate::activity::workbench::layout::{Layout, Pane};
 use crate::session::replay::leader;
 use crate::session::section::Section;
 use crate::views::{Height, Tab, is_about_raft};
-use draw::library::Category;
-use draw::texts;
-use frame::{Action, Block, Frame, HighlightTarget, Inline, Lesson, LessonStep, ProcessAction};
+use lesson_data::library::Category;
+use lesson_data::{Block, HighlightTarget, Inline, Lesson, LessonStep};
+use primitives::texts;
+use session_input::{Action, ProcessAction};
+use world_view::Frame;
 
 /// The labels of the controls for time, and of the other buttons on the stage.
 const TIME_LABELS: [&str; 5] = texts(["Play", "Pause", "Step", "Timeline", "Back to now"]);

@@ -16,8 +16,8 @@ use crate::session::diagram::{Walkthrough, WalkthroughEvent};
 use crate::session::replay::{ReplayEvent, leader};
 use crate::views::Tab;
 use crate::widgets::player::Command;
-use frame::HighlightTarget;
-use frame::session::SessionInput;
+use lesson_data::HighlightTarget;
+use session_input::SessionInput;
 
 /// How often a passed step checks whether what it waits for has happened.
 const POLL_MS: u32 = 100;

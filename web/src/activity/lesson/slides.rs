@@ -11,7 +11,9 @@ use crate::activity::workbench::{Event, Workbench};
 use crate::session::replay::ReplayEvent;
 use crate::terminal::console::transcript::{Page, pages};
 use crate::views::View;
-use frame::{Action, HighlightTarget, LessonStep, Micros};
+use lesson_data::{HighlightTarget, LessonStep};
+use primitives::Micros;
+use session_input::Action;
 use std::rc::Rc;
 
 /// How long time runs on after a step's last command, and after one that sets off an election or

@@ -9,9 +9,11 @@ use super::{LessonState, Phase, Player};
 use crate::activity::update::Effect;
 use crate::activity::workbench::Workbench;
 use crate::session::HOST;
-use frame::session::{RecordedInput, SessionInput};
-use frame::{Action, Lesson, LessonStep, Micros, Question, ToLab};
+use frame::ToLab;
+use lesson_data::{Lesson, LessonStep, Question};
+use primitives::Micros;
 use session_format::demonstration::is_hidden;
+use session_input::{Action, RecordedInput, SessionInput};
 use std::collections::VecDeque;
 
 /// Once the terminal has been idle for this long, the rest of a wait runs at full speed. An election
@@ -85,7 +87,7 @@ pub(crate) fn option_order(
     if is_timed(lesson) {
         return (0..question.options.len()).collect();
     }
-    draw::library::option_order(question, &lesson.id, place, at)
+    lesson_data::library::option_order(question, &lesson.id, place, at)
 }
 
 /// A step's solution as people read it.

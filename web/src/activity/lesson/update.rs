@@ -18,7 +18,7 @@ use crate::activity::link::Link;
 use crate::activity::update::{Effect, Update};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
-use frame::{Action, Speed};
+use session_input::{Action, Speed};
 use std::rc::Rc;
 
 #[derive(Clone, Debug)]

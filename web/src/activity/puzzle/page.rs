@@ -12,9 +12,9 @@ use crate::views::board::{BoardEvent, BoardPanes};
 use crate::widgets::button::button;
 use crate::widgets::extras::use_extras;
 use crate::widgets::{ByIdentity, use_watch};
+use board::whiteboard::{Kind, Question};
+use board::{Board, Puzzle, Rule};
 use frame::ToLab;
-use frame::board::whiteboard::{Kind, Question};
-use frame::board::{Board, Puzzle, Rule};
 use std::rc::Rc;
 use yew::prelude::*;
 

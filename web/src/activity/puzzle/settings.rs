@@ -7,8 +7,8 @@ use crate::session::section::Section;
 use crate::views::board::{BoardEvent, render_properties};
 use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, render_extra};
-use frame::board::whiteboard::Logs;
-use frame::board::{Board, BoardMember, Command, Puzzle, Rule};
+use board::whiteboard::Logs;
+use board::{Board, BoardMember, Command, Puzzle, Rule};
 use yew::prelude::*;
 
 /// `drawn` is the puzzle and the logs, if the session began at the whiteboard.

@@ -17,11 +17,11 @@ use crate::session::branches::Recording;
 use crate::session::params::{Params, WHITEBOARD};
 use crate::session::section::Section;
 use crate::widgets::ByIdentity;
+use board::whiteboard::Logs;
+use board::{Puzzle, PuzzleText, Verdict};
 use classroom::{Answer, Item, Outcome, QuestionRef, is_question_id};
-use frame::board::whiteboard::Logs;
-use frame::board::{Puzzle, PuzzleText, Verdict};
-use frame::session::SessionLog;
 use session_format::Session;
+use session_input::SessionLog;
 use std::rc::Rc;
 
 /// The options of a whiteboard's question that asks whether a goal can be reached.
@@ -133,8 +133,10 @@ fn fetch(update: &mut PuzzleUpdate<'_>) {
                 .ok_or_else(|| fill("There is no puzzle {0}. Choose one below.", &[id]))
         });
     let loaded = move |bytes: Result<Vec<u8>, String>| {
-        PuzzleEvent::Loaded(bytes.and_then(|it| frame::decode(&it)).map(Rc::new).map_err(failed))
-            .into()
+        PuzzleEvent::Loaded(
+            bytes.and_then(|it| primitives::decode(&it)).map(Rc::new).map_err(failed),
+        )
+        .into()
     };
     match file {
         Ok(file) => update.push(Effect::Fetch(file, Rc::new(loaded))),

@@ -8,9 +8,10 @@ pub(crate) mod update;
 pub(crate) mod view;
 
 use super::workbench::Workbench;
-use draw::story::{Place, Scene};
-use frame::{Micros, PairView};
+use lesson_data::story::{Place, Scene};
+use primitives::Micros;
 use std::rc::Rc;
+use store_report::PairView;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Story {

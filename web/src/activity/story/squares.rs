@@ -9,8 +9,8 @@ use crate::widgets::size::use_size;
 use crate::widgets::text::render_command_line;
 use draw::format_coordinate;
 use draw::story::{KeyChanges, Request};
-use frame::PairView;
 use std::rc::Rc;
+use store_report::PairView;
 use yew::prelude::*;
 
 /// A wider picture is magnified, as the story's text is.

@@ -9,10 +9,12 @@ use crate::activity::workbench::library;
 use crate::browser::language::fill;
 use crate::session::branches::{Recording, SeekTarget};
 use crate::session::query::Encoded;
-use draw::story::{KUBERNETES_SCENE, Place, STORIES, Subject, key_query, with_console};
-use frame::{Action, KeyReply, LessonIndex, PairView, Speed};
+use lesson_data::LessonIndex;
+use lesson_data::story::{KUBERNETES_SCENE, Place, STORIES, Subject, key_query, with_console};
 use session_format::Session;
+use session_input::{Action, Speed};
 use std::rc::Rc;
+use store_report::{KeyReply, PairView};
 
 #[derive(Clone)]
 pub(crate) enum StoryEvent {
@@ -187,7 +189,7 @@ fn turn_page(update: &mut StoryUpdate<'_>, event: &StoryEvent) {
     show(update);
 }
 
-pub(crate) fn kubernetes_setup(index: &LessonIndex) -> Option<&frame::Scene> {
+pub(crate) fn kubernetes_setup(index: &LessonIndex) -> Option<&lesson_data::Scene> {
     index.scenes.iter().find(|scene| scene.name == KUBERNETES_SCENE)
 }
 

@@ -17,10 +17,13 @@ use crate::widgets::render_if;
 use crate::widgets::save_picture::render_picture_menu;
 use crate::widgets::size::use_size;
 use crate::widgets::text::PRODUCT_NAME;
-use draw::story::{Place, Request, STORIES, Subject};
-use frame::{Frame, LessonIndex, PairView};
+use draw::story::Request;
+use lesson_data::LessonIndex;
+use lesson_data::story::{Place, STORIES, Subject};
 use std::rc::Rc;
+use store_report::PairView;
 use why::Facts;
+use world_view::Frame;
 use yew::prelude::*;
 
 /// Above this speed a message is in flight for too short a time to see it.
@@ -68,7 +71,7 @@ pub(crate) fn render_story(
     let time_us = state.session.frame.time_us;
     let has_arrived = story.has_session() && state.session.seeking.is_none();
     let is_inside = (scene.start_ms * 1000..=scene.end_ms * 1000).contains(&time_us);
-    let facts: Facts = frame::decode(&state.session.reports.story_facts).unwrap_or_default();
+    let facts: Facts = primitives::decode(&state.session.reports.story_facts).unwrap_or_default();
     // After a seek backwards, the last answer is about the future.
     let facts =
         Rc::new(if facts.now.time_us <= time_us + AHEAD_US_MAX { facts } else { Facts::default() });
@@ -234,7 +237,7 @@ fn use_story_effects(props: &Props) {
     let subject = props.story.scene().run.subject;
     let frame = props.moment.as_ref().map(|it| &it.frame);
     // Keys change with the revision, and facts with any event.
-    let progress = frame.map(|it| match draw::story::key_query(subject) {
+    let progress = frame.map(|it| match lesson_data::story::key_query(subject) {
         Some(_) => it.members.first().map_or(0, |it| it.revision.unsigned_abs()),
         None => it.events,
     });

@@ -4,7 +4,7 @@
 use super::Workbench;
 use draw::registry::causes::Command;
 use frame::CommandEnd;
-use frame::session::SessionInput;
+use session_input::SessionInput;
 use std::rc::Rc;
 
 /// The maximum number of commands that are remembered.

@@ -5,10 +5,10 @@ use super::Workbench;
 use crate::session::HOST;
 use crate::terminal::console::Console;
 use draw::offered::{Origin, Terminals};
-use frame::HostView;
-use frame::session::SessionInput;
+use session_input::SessionInput;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use world_view::HostView;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Consoles {
@@ -239,10 +239,12 @@ impl Workbench {
     /// The names of all consoles: each machine's first, followed by its extra ones.
     pub(crate) fn console_names(&self) -> Vec<Rc<str>> {
         let mut all: Vec<Rc<str>> = Vec::new();
-        for view in
-            self.session.frame.hosts.iter().filter(|view| {
-                view.at != draw::external_clients::OUTSIDE && !view.name.contains(':')
-            })
+        for view in self
+            .session
+            .frame
+            .hosts
+            .iter()
+            .filter(|view| view.at != world_view::OUTSIDE && !view.name.contains(':'))
         {
             all.push(view.name.as_str().into());
         }
@@ -309,7 +311,8 @@ mod tests {
     use super::*;
     use crate::activity::workbench::Event;
     use crate::activity::workbench::terminal::TerminalEvent;
-    use frame::{Frame, FromLab};
+    use frame::FromLab;
+    use world_view::Frame;
 
     fn state() -> Workbench {
         let mut state = Workbench::new(crate::session::params::parse(""));
@@ -429,7 +432,7 @@ mod tests {
     #[test]
     fn exit_closes_an_extra_console_but_not_the_first() {
         let mut state = state();
-        let report = frame::LineReport { has_exited: true, ..Default::default() };
+        let report = host_query::LineReport { has_exited: true, ..Default::default() };
         state.reduce(TerminalEvent::Split);
         let extra = HostView { name: "controller-0:1".into(), ..HostView::default() };
         Rc::make_mut(&mut state.session.frame).hosts.push(extra);
@@ -444,7 +447,8 @@ mod tests {
     #[test]
     fn only_a_typed_line_opens_the_pager_and_the_next_line_closes_it() {
         let mut state = state();
-        let report = frame::LineReport { paged: Some(Default::default()), ..Default::default() };
+        let report =
+            host_query::LineReport { paged: Some(Default::default()), ..Default::default() };
         for (call, is_typed) in [(1, false), (2, true), (3, false)] {
             if is_typed {
                 state.reduce(TerminalEvent::Typed("less f".into()));
@@ -468,10 +472,10 @@ mod tests {
     #[test]
     fn a_scene_has_no_second_tab_for_its_first_machine_before_its_first_frame() {
         let mut params = crate::session::params::parse("");
-        params
-            .options
-            .machines
-            .push(frame::MachineOptions { name: "controlplane".into(), ..Default::default() });
+        params.options.machines.push(session_input::MachineOptions {
+            name: "controlplane".into(),
+            ..Default::default()
+        });
         assert_eq!(Workbench::new(params).console_names(), ["controlplane".into()]);
     }
 
@@ -501,8 +505,8 @@ mod tests {
         send(&mut state, 1, "ssh node");
         send(&mut state, 2, "hostname");
         let [machine, user, cwd] = ["node", "root", "/root"].map(String::from);
-        let next_prompt = Some(frame::ShellPrompt { machine, user, cwd });
-        let report = frame::LineReport { next_prompt, ..Default::default() };
+        let next_prompt = Some(host_query::ShellPrompt { machine, user, cwd });
+        let report = host_query::LineReport { next_prompt, ..Default::default() };
         state.reduce(Event::FromLab(FromLab::LineReport { call: 1, report }));
         assert_eq!(state.terminal.console.blocks[1].prompt, "node:~$ ");
     }

@@ -4,7 +4,7 @@ use super::{Event, Workbench};
 use crate::browser::language::say;
 use crate::views::{Tab, View, key_picture_of};
 use crate::widgets::size::Viewport;
-use frame::HighlightTarget;
+use lesson_data::HighlightTarget;
 use yew::AttrValue;
 
 /// How the main pane and the terminal share a large screen.

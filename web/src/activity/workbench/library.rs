@@ -2,9 +2,9 @@
 
 use crate::session::section::Section;
 use crate::widgets::ByIdentity;
-use draw::library::Contents;
 use drills::Pattern;
-use frame::{LessonCard, LessonIndex};
+use lesson_data::library::Contents;
+use lesson_data::{LessonCard, LessonIndex};
 use practice::Catalogue;
 use std::rc::Rc;
 
@@ -46,7 +46,7 @@ macro_rules! resources {
             source: $source,
             is_loaded: |library| matches!(library.$field, Some(Ok(_))),
             store: |library, bytes| {
-                let new = bytes.and_then(|it| frame::decode(&it)).map(|it| ByIdentity(Rc::new(it)));
+                let new = bytes.and_then(|it| primitives::decode(&it)).map(|it| ByIdentity(Rc::new(it)));
                 // If another language cannot be loaded, the present one stays.
                 if new.is_ok() || !matches!(library.$field, Some(Ok(_))) {
                     library.$field = Some(new);

@@ -5,8 +5,9 @@ use crate::browser::language::{current_language, fill};
 use crate::session::state::Position;
 use crate::terminal::console::screen_reader_text;
 use crate::widgets::ByIdentity;
-use frame::{CommandEnd, Frame, FromLab};
+use frame::{CommandEnd, FromLab};
 use std::rc::Rc;
+use world_view::Frame;
 
 impl Workbench {
     pub(super) fn receive(&mut self, message: FromLab) {
@@ -179,7 +180,7 @@ impl Workbench {
     fn is_diagram_update_due(&self, frame: &Frame) -> bool {
         /// The maximum speed has no rate from which the interval could follow.
         const MAX_SPEED_INTERVAL_US: u64 = 5_000_000;
-        let is_max_speed = frame.speed == frame::Speed::Max;
+        let is_max_speed = frame.speed == session_input::Speed::Max;
         let interval_us = if is_max_speed { MAX_SPEED_INTERVAL_US } else { frame.rate_us / 2 };
         let passed_us = frame.time_us.abs_diff(self.session.diagram.shown_frame.time_us);
         !self.page.reduced_motion

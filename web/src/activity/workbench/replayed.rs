@@ -1,9 +1,10 @@
 //! The part of the reducer that follows the input log: recorded and replayed inputs, and seeks.
 
 use super::{Event, Workbench};
-use frame::session::{REPLAYED_CALL_MIN, SeekResult, SessionInput};
-use frame::{HostView, session};
+use frame::session::{self, REPLAYED_CALL_MIN, SeekResult};
+use session_input::SessionInput;
 use std::rc::Rc;
+use world_view::HostView;
 
 impl Workbench {
     pub(crate) fn receive_session_event(&mut self, event: session::Event) {
@@ -90,7 +91,7 @@ impl Workbench {
                 self.console_for_host(host).echo_action(call, prompt, action.as_command())
             }
             SessionInput::Opening { script } => {
-                let script = script.strip_prefix(frame::Scene::PREAMBLE).unwrap_or(&script);
+                let script = script.strip_prefix(lesson_data::Scene::PREAMBLE).unwrap_or(&script);
                 self.console_for_host(host).echo_action(call, prompt, script.into());
             }
             SessionInput::Interrupt { .. } => {

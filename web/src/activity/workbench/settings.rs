@@ -7,8 +7,8 @@ use crate::activity::learner::StorageRetention;
 use crate::browser::dom::get_property;
 use crate::browser::storage::Stores;
 use crate::terminal::view::TEXT_SIZES;
-use frame::PROFILES;
 use gloo::utils::window;
+use session_input::PROFILES;
 
 const SETTINGS_KEY: &str = "etcd-lab.settings";
 

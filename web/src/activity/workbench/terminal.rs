@@ -7,8 +7,9 @@ use super::{Event, Workbench};
 use crate::terminal::console::Console;
 use crate::terminal::editor::{OpenFile, OpenFiles};
 use crate::widgets::ByIdentity;
-use frame::{Completion, HostView, LineReport, PagedText, ShellPrompt};
+use host_query::{Completion, LineReport, PagedText, ShellPrompt};
 use std::rc::Rc;
+use world_view::HostView;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct TerminalState {
@@ -35,7 +36,7 @@ pub(crate) struct OfferedLine {
     pub(crate) line: String,
     pub(crate) machine: Option<String>,
     /// It is known once the cluster is ready.
-    pub(crate) due_us: Option<frame::Micros>,
+    pub(crate) due_us: Option<primitives::Micros>,
 }
 
 /// A change of [`TerminalState`].
@@ -230,7 +231,7 @@ mod tests {
     #[test]
     fn an_editor_stays_with_its_terminal_and_ends_with_its_command() {
         let mut state = Workbench::new(crate::session::params::parse(""));
-        let host = |name: &str| frame::HostView { name: name.into(), ..Default::default() };
+        let host = |name: &str| world_view::HostView { name: name.into(), ..Default::default() };
         Rc::make_mut(&mut state.session.frame).hosts = vec![host("client"), host("node")];
         for (call, host) in [(1, "client"), (2, "node")] {
             state.reduce(TerminalEvent::LineSent { call, host: host.into(), line: "vi f".into() });

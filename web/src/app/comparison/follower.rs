@@ -8,11 +8,14 @@ use crate::session::conductor::{Conductor, NO_DOWNLOAD};
 use crate::session::query::Query;
 use crate::session::timeline::{TimelineEvent, has_overview_changes};
 use crate::widgets::ByIdentity;
-use frame::session::{Moment, Seek, SessionLog};
-use frame::{Action, Frame, FromLab, Micros, ToLab, session};
+use frame::session::Seek;
+use frame::{FromLab, ToLab, session};
 use js_sys::Date;
+use primitives::Micros;
+use session_input::{Action, Moment, SessionLog};
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
+use world_view::Frame;
 
 /// The furthest that it runs to catch up. Beyond that, a seek can use a checkpoint.
 const RUN_US_MAX: Micros = 5_000_000;

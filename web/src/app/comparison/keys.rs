@@ -2,7 +2,10 @@
 
 use crate::browser::language::{fill, say};
 use draw::byte_text::{display_bytes, display_key, truncate_line};
-use frame::{Frame, FromLab, KeyQuery, KeyQueryRange, PairView, PairsView, Role, Status};
+use frame::FromLab;
+use primitives::{Role, Status};
+use store_report::{KeyQuery, KeyQueryRange, PairView, PairsView};
+use world_view::Frame;
 use yew::prelude::*;
 
 /// The number of keys that are compared, and the number of rows.

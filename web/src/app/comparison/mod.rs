@@ -13,9 +13,10 @@ use crate::session::timeline::{Comparison, TimelineEvent};
 use crate::widgets::{ByIdentity, use_watch};
 use draw::timeline::{ForkPoint, last_common_moment, title};
 use follower::{FollowTarget, Follower};
-use frame::{Frame, Micros};
+use primitives::Micros;
 use side::{Side, SideQuery, SideTab};
 use std::rc::Rc;
+use world_view::Frame;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -13,8 +13,9 @@ use crate::widgets::button::{button, plain_button};
 use crate::widgets::figure::{render_figure, use_drawing};
 use crate::widgets::size::use_size;
 use draw::View;
-use frame::{Frame, FromLab, ToLab};
+use frame::{FromLab, ToLab};
 use std::rc::Rc;
+use world_view::Frame;
 use yew::prelude::*;
 
 /// The virtual time between two queries for the sequence diagram while time runs.
@@ -172,7 +173,9 @@ fn render_tab_content(props: &Props, frame: &Rc<Frame>) -> Html {
         SideTab::Cluster => html! { <Diagram {controller} {frame} is_still={props.is_still} /> },
         SideTab::Sequence => {
             let sequence = match props.reply.as_deref() {
-                Some(FromLab::Timeline { answer, .. }) => frame::decode(answer).unwrap_or_default(),
+                Some(FromLab::Timeline { answer, .. }) => {
+                    primitives::decode(answer).unwrap_or_default()
+                }
                 _ => Default::default(),
             };
             html! { <SequenceView sequence={Rc::new(sequence)} /> }

@@ -5,7 +5,7 @@ use crate::activity::workbench::Event;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::session::handle::Request;
 use crate::widgets::Handle;
-use frame::Action;
+use session_input::Action;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -5,10 +5,10 @@ use super::seek::{can_seek, seek_now, visit_moments};
 use crate::activity::state::State;
 use crate::app::share::{LogChange, handle_log_change};
 use crate::browser::storage::Stores;
-use frame::session::{Moment, SessionInput};
 use frame::{FromLab, session};
 use gloo::utils::window;
 use session_format::stand_ins::{PlainSight, Replacements, Salt, stand_ins};
+use session_input::{Moment, SessionInput};
 use std::rc::Rc;
 
 const SALT_KEY: &str = "etcd-lab.salt";

@@ -94,9 +94,9 @@ pub(crate) fn queued_commands(controller: &Controller) -> Vec<String> {
             Input::Intervention(command) => command.to_string(),
             Input::Action(action) => action.as_command(),
             Input::Upload { name, .. } => crate::terminal::console::format_upload_line(name),
-            Input::Interrupt { .. } => frame::CTRL_C.into(),
+            Input::Interrupt { .. } => lesson_data::CTRL_C.into(),
             Input::Suspend { .. } => "^Z".into(),
-            Input::EndOfFile { .. } => frame::CTRL_D.into(),
+            Input::EndOfFile { .. } => lesson_data::CTRL_D.into(),
             Input::Seek { .. } | Input::StepBack { .. } | Input::ResumeAfterSeek => {
                 return None;
             }

@@ -12,9 +12,10 @@ use crate::browser::fetch::when_settled;
 use crate::browser::promise::Deferred;
 use crate::session::handle::SessionOwner;
 use crate::session::replay::ReplayEvent;
-use frame::board::{Command, MemberAction, Move};
-use frame::session::SessionInput;
-use frame::{Action, Micros, ToLab};
+use board::{Command, MemberAction, Move};
+use frame::ToLab;
+use primitives::Micros;
+use session_input::{Action, SessionInput};
 use std::rc::Rc;
 
 /// The default interval of heartbeats, and the part of it in which none can end a pre-vote.

@@ -9,8 +9,9 @@ use crate::browser::language::current_language;
 use crate::session::branches::{BranchEvent, SeekTarget};
 use crate::session::handle::SessionOwner;
 use crate::views::board::BoardEvent;
-use frame::board::{Command, Refusal, Rule};
-use frame::{Action, ToLab};
+use board::{Command, Refusal, Rule};
+use frame::ToLab;
+use session_input::Action;
 use std::rc::Rc;
 
 /// Plays a command. A refusal is shown as a notice. A click on a position that is about to change,

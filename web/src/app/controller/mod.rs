@@ -45,7 +45,7 @@ use crate::session::query::Query;
 use crate::session::replay::ReplayEvent;
 use crate::session::{HOST, conductor, params};
 use effects::{EventQueue, notify};
-use frame::{Action, FromLab, ProcessAction, ToLab, session};
+use frame::{FromLab, ToLab, session};
 use gloo::dialogs::confirm;
 use gloo::render::{AnimationFrame, request_animation_frame};
 use idle::{enter_idle_if_due, record_activity};
@@ -55,6 +55,7 @@ use replay::advance_replay;
 use requests::upload_now;
 use second_module::Loader;
 use seek::{on_seek_finished, recover_from_trap, seek_time};
+use session_input::{Action, ProcessAction};
 use settlement::Settlement;
 use std::cell::{Cell, Ref, RefCell};
 use std::rc::Rc;
@@ -276,10 +277,9 @@ impl Controller {
             }
             Input::ResumeAfterSeek => resume_after_seek(self),
             Input::Interrupt { host } => self.connection.send(&ToLab::Interrupt { host }),
-            Input::Suspend { host } => self.connection.send(&ToLab::Input {
-                call: 0,
-                input: frame::session::SessionInput::suspend(host),
-            }),
+            Input::Suspend { host } => self
+                .connection
+                .send(&ToLab::Input { call: 0, input: session_input::SessionInput::suspend(host) }),
             Input::EndOfFile { host } => self.connection.send(&ToLab::EndOfInput { host }),
         }
         Deferred::new()

@@ -19,10 +19,10 @@ use crate::browser::dom::element_by_selector;
 use crate::browser::language::fill;
 use crate::session::params;
 use crate::session::params::Params;
-use draw::texts;
-use frame::{HighlightTarget, Scene};
 use gloo::dialogs::confirm;
 use gloo::utils::window;
+use lesson_data::{HighlightTarget, Scene};
+use primitives::texts;
 use std::rc::Rc;
 
 const PAPER_SCRIPT: &str = "lab rule off pre-vote; lab rule off check-quorum";

@@ -13,7 +13,9 @@ use crate::browser::fetch::when_settled;
 use crate::browser::language::fill;
 use crate::session::params::Params;
 use crate::views::View;
-use frame::{HighlightTarget, OtherCluster, Scene, SessionOptions};
+use host_query::OtherCluster;
+use lesson_data::{HighlightTarget, Scene};
+use session_input::SessionOptions;
 use std::rc::Rc;
 
 /// Without a line to run, the cluster was opened for its `/registry`.

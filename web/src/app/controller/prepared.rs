@@ -11,8 +11,8 @@ use crate::session::HOST;
 use crate::session::conductor::{Conductor, spawn};
 use crate::session::connection::Session;
 use crate::session::params::Params;
-use frame::session::SessionInput;
-use frame::{Action, FromLab, Speed, ToLab};
+use frame::{FromLab, ToLab};
+use session_input::{Action, SessionInput, Speed};
 use std::rc::Rc;
 
 pub(crate) struct PreparedSession {

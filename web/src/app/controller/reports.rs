@@ -6,9 +6,9 @@ use crate::session::handle::SessionOwner;
 use crate::session::poll::{Schedule, poll};
 use crate::session::query::Membership;
 use crate::views::View;
-use frame::KeyQuery;
-use frame::kubernetes::KubeQuery;
 use std::rc::Rc;
+use store_report::KeyQuery;
+use world_view::kubernetes::KubeQuery;
 use yew::prelude::*;
 
 /// Alarms go through the log, so they change only when a member applies an entry.

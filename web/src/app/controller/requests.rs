@@ -25,8 +25,9 @@ use crate::terminal::editor::OpenFile;
 use crate::terminal::{TerminalHandle, TerminalOwner, TerminalRequest};
 use bytes::Bytes;
 use draw::offered::Origin;
-use frame::session::SessionInput;
-use frame::{Action, FromLab, Offer, Speed, ToLab};
+use frame::{FromLab, ToLab};
+use host_query::Offer;
+use session_input::{Action, SessionInput, Speed};
 use std::cell::Ref;
 use std::rc::Rc;
 

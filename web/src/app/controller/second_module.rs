@@ -34,7 +34,7 @@ pub(crate) struct LazyFunctions {
     /// Restores what was active at the last page load.
     restore: fn(&Rc<Controller>),
     pub(crate) build_replay: fn(&SessionState) -> Option<draw::Replay>,
-    pub(crate) draw_attached: fn(&frame::Frame, &draw::View) -> draw::Drawing,
+    pub(crate) draw_attached: fn(&world_view::Frame, &draw::View) -> draw::Drawing,
 }
 
 impl LazyFunctions {

@@ -17,8 +17,10 @@ use crate::session::branches::{BranchEvent, PendingSeek, Recording, SeekTarget};
 use crate::session::conductor::NO_DOWNLOAD;
 use crate::session::params::Params;
 use crate::session::stored::Claim;
-use frame::session::{Moment, RecordedInput, Seek, SessionInput};
-use frame::{Action, FromLab, Micros, ToLab, session};
+use frame::session::Seek;
+use frame::{FromLab, ToLab, session};
+use primitives::Micros;
+use session_input::{Action, Moment, RecordedInput, SessionInput};
 use std::cell::RefCell;
 use std::rc::Rc;
 

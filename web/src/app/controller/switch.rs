@@ -23,8 +23,10 @@ use crate::session::connection::Session;
 use crate::session::params::Params;
 use crate::session::stored::{self, Claim, Summary};
 use crate::terminal::line_editor::History;
-use frame::{Action, FromLab, OpeningScript, Scene, SessionOptions, ToLab};
+use frame::{FromLab, OpeningScript, ToLab};
 use gloo::timers::callback::Timeout;
+use lesson_data::Scene;
+use session_input::{Action, SessionOptions};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 

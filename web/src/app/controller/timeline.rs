@@ -11,9 +11,8 @@ use crate::session::branches::SeekTarget;
 use crate::session::query::{Encoded, PreviousStep};
 use crate::session::state::SessionState;
 use crate::session::timeline::TimelineEvent;
-use draw::texts;
-use frame::session::Moment;
-use frame::{Action, Micros, StepTarget};
+use primitives::{Micros, texts};
+use session_input::{Action, Moment, StepTarget};
 use std::cell::RefCell;
 use std::rc::Rc;
 use timeline::{Query, overview};
@@ -71,7 +70,7 @@ pub(crate) fn begin_step_back(
     deferred
 }
 
-fn continue_step_back(controller: &Rc<Controller>, target_us: Option<frame::Micros>) {
+fn continue_step_back(controller: &Rc<Controller>, target_us: Option<primitives::Micros>) {
     controller.dispatch(Event::Timeline(TimelineEvent::StepBackAnswered));
     let Some(StepBack { step_kind, is_by_user, deferred }) = controller.stepper.pending.take()
     else {

@@ -64,7 +64,7 @@ impl LogChange {
         use session::Event::{Arrived, Finished, Recorded};
         match message {
             FromLab::Session(Recorded { input, .. }) => {
-                use session::SessionInput::{Edited, Editor, Manual};
+                use session_input::SessionInput::{Edited, Editor, Manual};
                 let is_move = matches!(input.what, Manual(_) | Edited { .. } | Editor { .. });
                 LogChange::Input { is_work: is_move || save::is_user_input(&input.what) }
             }
@@ -256,7 +256,8 @@ fn report_divergence(controller: &Rc<Controller>) {
         return;
     };
     let command = input.what.command().unwrap_or_default();
-    let command = draw::wording::ellipsise(command.trim_start_matches(frame::Scene::PREAMBLE), 60);
+    let command =
+        draw::wording::ellipsise(command.trim_start_matches(lesson_data::Scene::PREAMBLE), 60);
     show_load_notice(
         controller,
         fill(

@@ -19,8 +19,8 @@ use crate::session::params;
 use crate::session::params::Params;
 use crate::session::stored::{self, Claim, HAS_STAND_INS, Summary};
 use crate::views::{Tab, View};
-use draw::texts;
 use gloo::utils::history;
+use primitives::texts;
 use session_format::{
     DecodeOutcome, DecodeProblem, INPUTS_MAX, Limit, MACHINES_MAX, Session, file,
 };
@@ -269,7 +269,9 @@ fn restore_setting(controller: &Rc<Controller>, name: &str, value: &str) {
     let event = match name {
         "speed" => {
             let words: Vec<String> = value.split(' ').skip(1).map(String::from).collect();
-            if let Ok(action @ frame::Action::Speed { .. }) = frame::parse_lab_words(&words) {
+            if let Ok(action @ session_input::Action::Speed { .. }) =
+                session_input::parse_lab_words(&words)
+            {
                 controller.act_without_echo(action);
             }
             None
@@ -333,5 +335,5 @@ pub(crate) fn explain_problem(problem: DecodeProblem, is_file: bool) -> String {
         }
     };
     let hours = session_format::TIME_MAX_US / 3_600_000_000;
-    fill(text, &[&INPUTS_MAX, &frame::MEMBERS_MAX, &MACHINES_MAX, &hours])
+    fill(text, &[&INPUTS_MAX, &session_input::MEMBERS_MAX, &MACHINES_MAX, &hours])
 }

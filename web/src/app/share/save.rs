@@ -17,13 +17,13 @@ use crate::browser::promise::Deferred;
 use crate::browser::site::{is_reload, navigation_type};
 use crate::browser::storage::Stores;
 use crate::session::stored::{self, Claim, HAS_STAND_INS, Summary};
-use frame::Micros;
-use frame::session::{SessionInput, SessionLog};
 use gloo::timers::callback::Timeout;
 use gloo::utils::{document, window};
 use js_sys::{Date, Uint8Array};
+use primitives::Micros;
 use session_format::file::UploadPolicy;
 use session_format::{Session, file};
+use session_input::{SessionInput, SessionLog};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
@@ -183,7 +183,7 @@ impl State {
     pub(super) fn view_settings(&self) -> Vec<(String, String)> {
         let settings = [
             ("plays", if self.session.current_target().plays { "1" } else { "0" }),
-            ("speed", &frame::Action::Speed { value: self.session.speed() }.as_command()),
+            ("speed", &session_input::Action::Speed { value: self.session.speed() }.as_command()),
             ("panes", &self.terminal.consoles.shown().join(" ")),
             ("terminal", &self.terminal.consoles.host),
             ("pane", self.page.pane.as_str()),
@@ -396,7 +396,7 @@ pub(crate) fn resume_stored_session(controller: &Rc<Controller>, key: &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frame::session::{LineResult, Moment, RecordedInput};
+    use session_input::{LineResult, Moment, RecordedInput};
 
     #[test]
     fn days_of_idling_are_cut_but_a_moment_in_the_past_is_kept() {
@@ -405,7 +405,7 @@ mod tests {
         let log = SessionLog {
             inputs: vec![RecordedInput {
                 time_us: 5,
-                what: SessionInput::Act(frame::Action::Heal),
+                what: SessionInput::Act(session_input::Action::Heal),
             }],
             results: [(0, LineResult { ended_us: hour_us, ..LineResult::default() })].into(),
             end_us: days_us,

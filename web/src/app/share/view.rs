@@ -13,10 +13,10 @@ use crate::widgets::callback;
 use crate::widgets::link_field::LinkField;
 use crate::widgets::modal::Modal;
 use crate::widgets::text::group_digits;
-use frame::session::SessionInput;
 use session_format::file::UploadPolicy;
 use session_format::link::SAFE_LENGTH;
 use session_format::{DecodeProblem, Limit, file, script};
+use session_input::SessionInput;
 use std::rc::Rc;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -47,7 +47,7 @@ pub(crate) fn Share(props: &Props) -> Html {
 /// The session as it was when the dialog opened. Time may run on behind it.
 struct ShareSnapshot {
     link: String,
-    time_us: frame::Micros,
+    time_us: primitives::Micros,
     /// The names of the uploaded files in the link, and whether any branch has one.
     linked_uploads: String,
     has_uploads: bool,
@@ -97,7 +97,7 @@ fn Sections(props: &Props) -> Html {
         is_long.then(|| {
             let text = "Chat and mail programs may cut a link of more than {0} characters. Send \
                 the session file instead.";
-            fill(draw::texts(text), &[&group_digits(SAFE_LENGTH as u64)])
+            fill(primitives::texts(text), &[&group_digits(SAFE_LENGTH as u64)])
         }),
         (snapshot.time_us > session_format::TIME_MAX_US)
             .then(|| explain_problem(DecodeProblem::TooLarge(Limit::Time), false)),

@@ -10,10 +10,10 @@ pub(crate) mod view;
 use draw::registry::ROOT;
 use draw::registry::explorer::{Action, Explorer, Metric, Node};
 use draw::registry::index::Entry;
-use inspect_report::messages::{DecodedObject, Request, Response, Revision, ValueRequest};
-use inspect_report::{OpenError, Summary};
 use std::cell::RefCell;
 use std::rc::Rc;
+use store_report::snapshot::messages::{DecodedObject, Request, Response, Revision, ValueRequest};
+use store_report::snapshot::{OpenError, Summary};
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) enum Phase {
@@ -204,7 +204,7 @@ impl Snapshot {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use inspect_report::messages::ListedKey;
+    use store_report::snapshot::messages::ListedKey;
 
     fn keys_response(with_history: bool, from: u32, total: u32, key: &str) -> Response {
         let keys = vec![ListedKey { key: key.into(), bytes: 1, writes: 1, mod_revision: 2 }];

@@ -11,7 +11,7 @@ use crate::session::handle::SessionOwner;
 use crate::session::params::Params;
 use crate::views::Tab;
 use bytes::Bytes;
-use frame::{PROFILES, SessionOptions};
+use session_input::{PROFILES, SessionOptions};
 use std::rc::Rc;
 use yew::platform::spawn_local;
 

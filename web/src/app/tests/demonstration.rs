@@ -10,9 +10,9 @@ use crate::activity::workbench::page::PageEvent;
 use crate::place::demonstration::drafts::{OPEN_KEY, load_all, words};
 use crate::place::demonstration::update::{Editor, EditorEvent, StepEdit, Surroundings};
 use crate::views::Tab;
-use frame::session::LineResult;
 use frame::{FromLab, session};
 use session_format::demonstration::{Problem, View};
+use session_input::LineResult;
 
 fn around(page: &Page) -> Surroundings<'_> {
     Surroundings { state: &page.state, stores: &page.stores, now_ms: page.now_ms }

@@ -119,7 +119,7 @@ fn a_lookup_shows_neither_a_view_nor_tips() {
     page.state.reduce(TerminalEvent::LineSent { call, host: HOST.into(), line: "ls".into() });
     page.state.reduce(Event::FromLab(FromLab::Hint {
         call,
-        tip: frame::Sentence::from("m2 leads").into(),
+        tip: primitives::Sentence::from("m2 leads").into(),
     }));
     assert!(page.state.terminal.console.blocks[0].tips.is_empty());
 }

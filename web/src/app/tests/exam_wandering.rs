@@ -4,7 +4,7 @@
 use crate::activity::learner::exam_store::AttemptPlace;
 use crate::activity::learner::rivals;
 use crate::browser::storage::{self, Stores};
-use frame::GoalView;
+use host_query::GoalView;
 use practice::{Exam, InputsHash, Observation, Reference, Scenario, Task, TaskVersion, Verdict};
 use std::collections::BTreeMap;
 use std::rc::Rc;

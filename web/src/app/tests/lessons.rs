@@ -13,7 +13,7 @@ use crate::activity::workbench::layout::Pane;
 use crate::browser::storage::Browser;
 use frame::FromLab;
 use std::rc::Rc;
-use why::Question;
+use why_data::Question;
 
 fn at_step(step: usize) -> Page {
     let mut page = Page::new();

@@ -26,18 +26,19 @@ use crate::session::params::{LessonLink, Params, to_query_string};
 use crate::session::state::Position;
 use crate::session::stored::{self, Claim, Summary};
 use crate::widgets::ByIdentity;
+use board::{Board, Puzzle, Verdict};
 use drills::Pattern;
-use frame::board::{Board, Puzzle, Verdict};
-use frame::session::{Moment, RecordedInput, SeekResult, SessionInput};
-use frame::{
-    Frame, FromLab, Goal, GoalView, Lesson, LessonStep, Question, Step, StepEvaluation, ToLab,
-    Value, session,
-};
+use frame::session::SeekResult;
+use frame::{FromLab, ToLab, session};
+use host_query::{Goal, GoalView, Step, StepEvaluation, Value};
+use lesson_data::{Lesson, LessonStep, Question};
 use practice::{Experiment, Guidance};
 use session_format::{Session, file};
+use session_input::{Moment, RecordedInput, SessionInput};
 use std::cell::Cell;
 use std::collections::VecDeque;
 use std::rc::Rc;
+use world_view::Frame;
 
 pub(super) const STEPS: [&str; 3] = ["a", "b", "c"];
 pub(super) const PUZZLE: &str = "vote";
@@ -160,9 +161,11 @@ impl Page {
         page.state.page.learner = Rc::new(Learner::load(&page.stores, StorageRetention::Permanent));
         let library = Rc::make_mut(&mut page.state.page.library);
         library.patterns = Some(Ok(ByIdentity(Rc::new(patterns()))));
-        let scene =
-            frame::Scene { name: draw::story::KUBERNETES_SCENE.into(), ..Default::default() };
-        let index = frame::LessonIndex { scenes: vec![scene], ..Default::default() };
+        let scene = lesson_data::Scene {
+            name: lesson_data::story::KUBERNETES_SCENE.into(),
+            ..Default::default()
+        };
+        let index = lesson_data::LessonIndex { scenes: vec![scene], ..Default::default() };
         library.index = Some(Ok(ByIdentity(Rc::new(index))));
         library.contents = Some(Err("the model has no paths".into()));
         page.send(AssignmentEvent::Restore(None));
@@ -282,7 +285,7 @@ impl Page {
     }
 
     /// Gives the shown activity a new cluster.
-    fn start(&mut self, options: frame::SessionOptions) {
+    fn start(&mut self, options: session_input::SessionOptions) {
         let params = Params { options, ..(*self.state.session.params).clone() };
         let owner = self.state.session.claim.owner.clone();
         self.exchange(State { activity: self.state.activity.clone(), ..State::new(params) });
@@ -486,9 +489,10 @@ impl Page {
                 self.record(call, SessionInput::Exec { host, line })
             }
             ToLab::StopAt { time_us } => self.stop_us = time_us,
-            ToLab::Act { action: frame::Action::Play | frame::Action::Run { .. }, .. } => {
-                self.is_held = false
-            }
+            ToLab::Act {
+                action: session_input::Action::Play | session_input::Action::Run { .. },
+                ..
+            } => self.is_held = false,
             ToLab::Input { call, input } => self.record(call, input),
             ToLab::NamedStep { call, id, .. } => {
                 self.record(0, SessionInput::StepBegins { id });
@@ -546,7 +550,8 @@ impl Page {
         let seeking = PendingSeek { call: 0, target, inputs_sent: inputs.len(), progress: None };
         self.state.reduce(Event::Branches(BranchEvent::SeekStarted(seeking)));
         let replayed = |(index, input): (u32, RecordedInput)| {
-            let terminal = Box::new(frame::HostView { name: HOST.into(), ..Default::default() });
+            let terminal =
+                Box::new(world_view::HostView { name: HOST.into(), ..Default::default() });
             FromLab::Session(session::Event::Replayed { index, what: input.what, terminal })
         };
         let transcript = (0..target.moment.inputs).zip(inputs).map(replayed).collect();

@@ -8,7 +8,7 @@ use crate::activity::lesson::update::LessonEvent::*;
 use crate::activity::lesson::view::format_step_position;
 use crate::activity::workbench::page::PageEvent;
 use crate::place::presenting::{NextAction, next_presenter_action};
-use frame::Lesson;
+use lesson_data::Lesson;
 
 fn presented() -> Page {
     let mut page = Page::new();

@@ -139,7 +139,7 @@ fn watching_again_hides_the_verdict() {
 fn the_whole_answer_hides_the_verdict_until_the_button_closes_it() {
     let mut page = passed(AfterStep::Why, LAPTOP);
     press(&mut page);
-    page.send(why::Question::Leader);
+    page.send(why_data::Question::Leader);
     let call = page.state.session.diagram.question.as_ref().expect("it was asked").call;
     page.state.reduce(Event::FromLab(frame::FromLab::Timeline { call, answer: Vec::new() }));
     assert_eq!((page.onward(), page.evidence()), (Onward::Close, None));

@@ -8,7 +8,7 @@ use crate::activity::story::update::StoryEvent::{Back, Bet, Ended, Forward, Show
 use crate::activity::story::{Phase, Story};
 use crate::activity::update::Effect;
 use crate::session::section::Section;
-use draw::story::{Place, STORIES};
+use lesson_data::story::{Place, STORIES};
 
 pub(super) fn story(page: &Page) -> Story {
     let Activity::Story(story) = page.state.activity else { panic!("no story is shown") };

@@ -15,9 +15,9 @@ use crate::activity::update::Effect;
 use crate::browser::storage::Stores;
 use crate::session::stored::{self, Summary};
 use classroom::Submission;
-use frame::session::{RecordedInput, SessionInput, SessionLog};
 use practice::Attempt;
 use session_format::{Session, file};
+use session_input::{RecordedInput, SessionInput, SessionLog};
 use std::rc::Rc;
 
 fn page() -> Page {

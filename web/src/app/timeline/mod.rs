@@ -20,8 +20,8 @@ use crate::widgets::size::use_size;
 use crate::widgets::{ByIdentity, callback};
 use draw::format_coordinate;
 use draw::timeline::{Branch, LANE_HEIGHT, Layout, TooltipGroup, branch_events, title};
-use frame::Micros;
-use frame::session::Moment;
+use primitives::Micros;
+use session_input::Moment;
 use std::rc::Rc;
 use timeline::overview::Overview;
 use web_sys::Element;
@@ -141,7 +141,7 @@ pub(crate) fn Timeline(props: &Props) -> Html {
     let node = use_node_ref();
     let width = f64::from(use_size(&node).0);
     let overviews = use_memo(props.overviews.clone(), |all| {
-        all.iter().map(|it| frame::decode(it).unwrap_or_default()).collect::<Vec<Overview>>()
+        all.iter().map(|it| primitives::decode(it).unwrap_or_default()).collect::<Vec<Overview>>()
     });
     let drawn = use_memo((source.clone(), overviews.clone(), width, current_language()), |key| {
         let (source, overviews, width, language) = key;

@@ -8,7 +8,7 @@ use crate::app::controller::seek::cancel_seek;
 use crate::browser::language::{fill, say};
 use crate::session::branches::{BranchEvent, PendingSeek, SeekTarget};
 use crate::widgets::button::button;
-use frame::Micros;
+use primitives::Micros;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -11,8 +11,9 @@ use crate::widgets::button::{button, plain_button};
 use crate::widgets::icons::{Icon, render_labelled};
 use crate::widgets::menu::render_menu;
 use crate::widgets::render_if;
-use draw::texts;
-use frame::{Action, Frame, Speed, StepTarget};
+use primitives::texts;
+use session_input::{Action, Speed, StepTarget};
+use world_view::Frame;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

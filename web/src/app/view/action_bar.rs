@@ -10,10 +10,11 @@ use crate::views::diagram::choices::{is_startable, isolate_action, process_actio
 use crate::widgets::button::{button, plain_button};
 use crate::widgets::icons::{Icon, render_labelled};
 use crate::widgets::render_if;
-use draw::texts;
-use frame::{Action, Frame, MemberView, ProcessAction, Status};
+use primitives::{Status, texts};
+use session_input::{Action, ProcessAction};
 use std::rc::Rc;
-use why::Question;
+use why_data::Question;
+use world_view::{Frame, MemberView};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -7,11 +7,12 @@ use crate::browser::language::{fill, say};
 use crate::views::diagram::link_actions;
 use crate::widgets::button::button;
 use crate::widgets::menu::render_menu;
+use draw::external_clients;
 use draw::external_clients::ALL_CLIENTS;
-use draw::{external_clients, texts};
-use frame::{Frame, MemberView};
 use gloo::utils::window;
+use primitives::texts;
 use std::rc::Rc;
+use world_view::{Frame, MemberView};
 use yew::prelude::*;
 
 /// The reasons that `web/attached.js` gives.

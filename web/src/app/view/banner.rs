@@ -8,8 +8,8 @@ use crate::browser::fetch::fetch;
 use crate::browser::language::{fill, say};
 use crate::widgets::button::{button, plain_button};
 use crate::widgets::use_watch;
-use draw::texts;
 use gloo::utils::window;
+use primitives::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -6,7 +6,8 @@ use crate::session::branches::branch_label;
 use crate::terminal::console::Block;
 use crate::terminal::view::pane::Divider;
 use draw::timeline::visible_command;
-use frame::session::{Moment, REPLAYED_CALL_MIN};
+use frame::session::REPLAYED_CALL_MIN;
+use session_input::Moment;
 use std::rc::Rc;
 
 impl State {

@@ -19,13 +19,13 @@ use crate::widgets::icons::render_logo;
 use crate::widgets::menu::render_menu;
 use crate::widgets::text::{PRODUCT_NAME, group_digits};
 use crate::widgets::{callback, render_if};
-use draw::{plural, texts};
-use frame::Frame;
+use primitives::{plural, texts};
 use std::rc::Rc;
 use web_sys::HtmlSelectElement;
+use world_view::Frame;
 use yew::prelude::*;
 
-/// The test id and the title of each of [`draw::story::STORIES`].
+/// The test id and the title of each of [`lesson_data::story::STORIES`].
 const STORIES: [(&str, &str); 3] = [
     ("story-button", texts("How etcd works")),
     ("story-membership-button", texts("Growing and repairing a cluster")),
@@ -106,7 +106,7 @@ fn render_items(props: &Props, release: &NodeRef) -> Html {
     };
     let story = |(number, (testid, title)): (usize, (&'static str, &'static str))| {
         button(testid, say(title)).on_click(controller.on_click(move |it| {
-            open_link(it, Link::Story(draw::story::Place { story: number, scene: 0 }))
+            open_link(it, Link::Story(lesson_data::story::Place { story: number, scene: 0 }))
         }))
     };
     html! {
@@ -160,7 +160,7 @@ fn render_release_select(props: &Props, node: &NodeRef) -> Html {
             data-testid="profile"
             {onchange}
         >
-            { for frame::PROFILES.iter().map(option) }
+            { for session_input::PROFILES.iter().map(option) }
         </select>
     }
 }

@@ -7,7 +7,8 @@ use crate::browser::language::{current_language, say};
 use crate::widgets::modal::Modal;
 use crate::widgets::render_if;
 use crate::widgets::shapes::render_shapes;
-use draw::{LegendEntry, texts};
+use draw::LegendEntry;
+use primitives::texts;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

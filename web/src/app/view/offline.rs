@@ -7,7 +7,7 @@ use crate::browser::fetch::{fetch, listen_on_window};
 use crate::browser::language::{fill, say};
 use crate::widgets::button::button;
 use crate::widgets::{capture, keep, use_watch};
-use draw::texts;
+use primitives::texts;
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 

@@ -4,7 +4,7 @@ use crate::app::controller::handle::ControllerHandle;
 use crate::app::controller::other_cluster::open_other_cluster;
 use crate::browser::language::say;
 use crate::terminal::view::tip::prefetch_kubernetes;
-use frame::OtherCluster;
+use host_query::OtherCluster;
 use yew::prelude::*;
 
 const SCENE: &str = "kubeadm";

@@ -6,7 +6,7 @@ use crate::browser::language::say;
 use crate::place::library::view::cards::{render_scene_summary, scene_text};
 use crate::widgets::button::button;
 use crate::widgets::callback;
-use frame::Scene;
+use lesson_data::Scene;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -8,7 +8,7 @@ use crate::app::controller::requests::change_settings;
 use crate::browser::language::say;
 use crate::views::Height;
 use crate::widgets::callback;
-use draw::texts;
+use primitives::texts;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -10,10 +10,12 @@ use crate::place::library::view::cards::scene_text;
 use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
 use crate::widgets::text::render_facts_list;
-use draw::texts;
-use frame::{Frame, MEMBERS_MAX, PROFILES, Scene, SessionOptions};
+use lesson_data::Scene;
+use primitives::texts;
+use session_input::{MEMBERS_MAX, PROFILES, SessionOptions};
 use std::rc::Rc;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
+use world_view::Frame;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

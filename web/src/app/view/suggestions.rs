@@ -86,7 +86,7 @@ fn candidates(state: &State) -> Vec<String> {
 /// etcdctl calls the first member unless told otherwise, and that one may have been killed.
 fn with_running_endpoint(command: &str, state: &State) -> String {
     let members = &state.session.diagram.stable_frame.members;
-    let running = members.iter().position(|member| member.status == frame::Status::Running);
+    let running = members.iter().position(|member| member.status == primitives::Status::Running);
     match running.filter(|at| *at > 0 && command.starts_with("etcdctl ")) {
         Some(at) if state.session.params.options.profile == "3.3" => command.replacen(
             ' ',
@@ -103,7 +103,9 @@ mod tests {
     use super::*;
     use crate::activity::workbench::Event;
     use crate::activity::workbench::terminal::TerminalEvent;
-    use frame::{Frame, FromLab, HostView, MachineOptions};
+    use frame::FromLab;
+    use session_input::MachineOptions;
+    use world_view::{Frame, HostView};
 
     #[test]
     fn suggestions_advance_as_they_are_run_and_end_when_the_terminal_fills() {

@@ -9,9 +9,11 @@ use crate::browser::language::{fill, say};
 use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
 use crate::widgets::text::group_digits;
-use draw::texts;
-use frame::{Frame, Measurement, PROFILES_COMPARED};
+use frame::Measurement;
+use primitives::texts;
+use session_input::PROFILES_COMPARED;
 use std::rc::Rc;
+use world_view::Frame;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

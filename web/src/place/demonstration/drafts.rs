@@ -2,7 +2,7 @@
 
 use crate::browser::language::fill;
 use crate::browser::storage::Stores;
-use frame::{Block, Inline, Lesson, LessonStep, Question};
+use lesson_data::{Block, Inline, Lesson, LessonStep, Question};
 use session_format::demonstration::{Draft, Step, Words};
 
 pub(super) use crate::activity::learner::work::DEMONSTRATION_PREFIX as KEY_PREFIX;

@@ -8,7 +8,7 @@ use crate::activity::learner::next::Course;
 use crate::activity::lesson::Phase;
 use crate::activity::state::State;
 use crate::browser::fetch::fetch;
-use draw::story::STORIES;
+use lesson_data::story::STORIES;
 use yew::prelude::*;
 
 pub(crate) fn render(page: &ActivityHandle, state: &State) -> Html {

@@ -15,7 +15,7 @@ use crate::activity::workbench::library::Library;
 use crate::activity::workbench::page::PageEvent;
 use crate::browser::fetch::fetch_file;
 use crate::browser::language::{current_code, current_language, fill};
-use draw::library::{Category, SearchDocument};
+use lesson_data::library::{Category, SearchDocument};
 use std::rc::Rc;
 
 /// Downloads the index and the contents, unless they are there, and calls `then` even if that fails.
@@ -38,14 +38,14 @@ pub(crate) fn load_translated_documents(page: &ActivityHandle) {
         let page = page.clone();
         let words = current_language();
         fetch_file(&file.clone(), move |bytes| {
-            let documents: Vec<SearchDocument> = match bytes.and_then(|bytes| frame::decode(&bytes))
-            {
-                Ok(documents) => documents,
-                Err(text) => {
-                    let text = fill("The language could not be loaded: {0}", &[&text]);
-                    return page.send(PageEvent::Notice(text));
-                }
-            };
+            let documents: Vec<SearchDocument> =
+                match bytes.and_then(|bytes| primitives::decode(&bytes)) {
+                    Ok(documents) => documents,
+                    Err(text) => {
+                        let text = fill("The language could not be loaded: {0}", &[&text]);
+                        return page.send(PageEvent::Notice(text));
+                    }
+                };
             update_library(&page, |library| {
                 let Some(Ok(contents)) = &mut library.contents else { return };
                 let contents = Rc::make_mut(&mut contents.0);

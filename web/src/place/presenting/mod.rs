@@ -22,10 +22,10 @@ use crate::session::handle::Request;
 use crate::session::replay::ReplayEvent;
 use crate::widgets::player;
 use crate::widgets::player::Command;
-use draw::library::Category;
-use frame::{Action, StepTarget};
 use gloo::events::EventListener;
 use gloo::utils::window;
+use lesson_data::library::Category;
+use session_input::{Action, StepTarget};
 
 /// The effect of the "next" key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

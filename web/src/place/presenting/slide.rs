@@ -9,7 +9,7 @@ use crate::session::query::AllFacts;
 use crate::terminal::console::transcript::{Line, Page};
 use crate::views::load_explainer;
 use crate::widgets::text::render_code_spans;
-use frame::session::SessionInput;
+use session_input::SessionInput;
 use std::rc::Rc;
 use web_sys::HtmlElement;
 use yew::platform::spawn_local;

@@ -14,7 +14,7 @@ use crate::place::presenting::{NextAction, advance_presentation, next_presenter_
 use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
 use crate::widgets::{capture, use_watch};
-use frame::Lesson;
+use lesson_data::Lesson;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;

@@ -6,9 +6,11 @@ mod status_line;
 pub(crate) mod transcript;
 
 use crate::browser::language::fill;
-use frame::{CommandEnd, Sentence, Tip};
+use frame::CommandEnd;
+use host_query::Tip;
 use output::Output;
 pub(crate) use output::{Kind, Piece};
+use primitives::Sentence;
 pub(crate) use status_line::{has_failed, status_items};
 use std::rc::Rc;
 

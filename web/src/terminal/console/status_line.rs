@@ -3,7 +3,7 @@
 use super::Block;
 use crate::browser::language::fill;
 use draw::wording::{format_duration, format_time};
-use frame::Outcome;
+use world_view::Outcome;
 
 /// One item of the strip: its CSS class and its text.
 pub(crate) type StatusItem = (&'static str, String);
@@ -76,7 +76,8 @@ pub(crate) fn status_items(block: &Block) -> Vec<StatusItem> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frame::{CallView, CommandEnd};
+    use frame::CommandEnd;
+    use world_view::CallView;
 
     fn status_text(exit_code: Option<i32>, after: CommandEnd, is_echo: bool) -> String {
         let block = Block { exit_code, after: Some(after), is_echo, ..Block::default() };

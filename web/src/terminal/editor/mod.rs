@@ -2,8 +2,7 @@
 
 pub(crate) mod view;
 
-use frame::editor;
-use frame::editor::{Launch, Reply};
+use session_input::editor::{self, Launch, Reply};
 use std::any::Any;
 use std::cell::OnceCell;
 use std::rc::Rc;

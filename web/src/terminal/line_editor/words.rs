@@ -70,7 +70,7 @@ fn skip_forward_while(text: &str, at: usize, skip: impl Fn(char) -> bool) -> usi
 
 /// The last word of a line, as `!$` would insert it.
 pub(super) fn last_word(line: &str) -> &str {
-    frame::history_words(line).pop().unwrap_or_default()
+    host_query::history_words(line).pop().unwrap_or_default()
 }
 
 #[cfg(test)]

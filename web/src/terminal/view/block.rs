@@ -15,7 +15,7 @@ use crate::widgets::{capture, keep, use_watch};
 use editor::table;
 use std::rc::Rc;
 use web_sys::Element;
-use why::Question;
+use why_data::Question;
 use yew::prelude::*;
 
 /// Output with more lines than this gets a copy button.

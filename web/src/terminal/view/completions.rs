@@ -3,8 +3,8 @@
 use crate::browser::language::{fill, say, translate_or_english};
 use crate::terminal::completion::TabCompletion;
 use crate::widgets::{callback, use_watch};
-use draw::texts;
-use frame::Candidate;
+use host_query::Candidate;
+use primitives::texts;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 

@@ -17,8 +17,8 @@ use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::menu::render_menu;
 use crate::widgets::{capture, render_if, use_watch};
-use draw::texts;
 use pane::Pane;
+use primitives::texts;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -11,7 +11,7 @@ use crate::widgets::icons::{Icon, render_icon_button};
 use crate::widgets::size::use_size;
 use crate::widgets::{ByIdentity, capture, use_watch};
 use editor::{Pager, PagerEffect, PagerOptions};
-use frame::PagedText;
+use host_query::PagedText;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement};
 use yew::prelude::*;

@@ -4,7 +4,7 @@ use crate::browser::fetch::fetch;
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::site::Embed;
 use crate::terminal::{TerminalHandle, TerminalRequest};
-use frame::{Offer, OtherCluster, Tip};
+use host_query::{Offer, OtherCluster, Tip};
 use yew::prelude::*;
 
 /// A language that has its own page of errors translates this address.

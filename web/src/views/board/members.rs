@@ -6,11 +6,11 @@ use crate::widgets::button::{button, plain_button};
 use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::log_grid::{Extent, LogGridView};
 use crate::widgets::menu::render_menu;
+use board::{BoardMember, GroupAction, MemberAction, Move, Request};
 use draw::board::{
     button_label, columns, describe_offer, member_facts, member_role, move_label, request_state,
 };
-use frame::Role;
-use frame::board::{BoardMember, GroupAction, MemberAction, Move, Request};
+use primitives::Role;
 use yew::prelude::*;
 
 /// A row with more moves keeps the rare ones in a menu.
@@ -61,7 +61,7 @@ impl Table<'_> {
         let offers: Vec<&Move> =
             self.offers.iter().filter(|it| it.member() == Some(name)).collect();
         let mut main = offers.clone();
-        frame::sort_by(&mut main, |one, other| rank(one, member).cmp(&rank(other, member)));
+        primitives::sort_by(&mut main, |one, other| rank(one, member).cmp(&rank(other, member)));
         main.truncate(2);
 
         let is_rare = |offer: &&Move| match offer {

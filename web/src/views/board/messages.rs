@@ -3,8 +3,8 @@
 use super::Table;
 use crate::browser::language::{current_language, fill, say};
 use crate::widgets::extras::{Extra, render_extra};
+use board::{Message, MessageAction, Move};
 use draw::board::{message_detail, message_title};
-use frame::board::{Message, MessageAction, Move};
 use yew::prelude::*;
 
 impl Table<'_> {

@@ -4,9 +4,11 @@ use super::link_actions;
 use crate::browser::language::{current_language, fill};
 use crate::session::handle::Request;
 use crate::session::state::SessionState;
-use draw::{Entity, texts};
-use frame::board::{Command, MessageAction, MessageRef, Move};
-use frame::{Action, Flight, Frame, MemberView, MessageKind, ProcessAction, Role, Status};
+use board::{Command, MessageAction, MessageRef, Move};
+use draw::Entity;
+use primitives::{MessageKind, Role, Status, texts};
+use session_input::{Action, ProcessAction};
+use world_view::{Flight, Frame, MemberView};
 
 #[derive(Clone)]
 pub(super) struct Choice {

@@ -13,9 +13,9 @@ use crate::widgets::player::{Button, Command, Player};
 use crate::widgets::render_if;
 use crate::widgets::text::render_code_spans;
 use draw::{Gauge, Headline as Summary};
-use frame::Frame;
 use std::rc::Rc;
-use why::Question;
+use why_data::Question;
+use world_view::Frame;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -197,7 +197,7 @@ pub(crate) fn render_note(session: &SessionHandle, caption: &ShownCaption, now: 
             .title(text)
             .on_click(session.callback(Request::Deliver { arrives_us })),
         None => html! {
-            <p class="stage-note" title={why::markup::spans(&text).collect::<String>()}>
+            <p class="stage-note" title={why_data::markup::spans(&text).collect::<String>()}>
                 { render_code_spans(&text) }
             </p>
         },

@@ -6,9 +6,9 @@ use crate::session::handle::{Request, SessionHandle};
 use crate::widgets::button::plain_button;
 use crate::widgets::callback;
 use crate::widgets::text::render_facts_list;
-use draw::texts;
-use frame::{Frame, MemberView, Role, Status};
+use primitives::{Role, Status, texts};
 use std::rc::Rc;
+use world_view::{Frame, MemberView};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -1,8 +1,8 @@
 //! The machine table: addresses, services and listening ports.
 
 use crate::browser::language::say;
-use frame::{Frame, HostView};
 use std::rc::Rc;
+use world_view::{Frame, HostView};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -12,8 +12,9 @@ use crate::widgets::figure::{render_group, render_logs, use_drawing, view_box};
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_drawing_size;
 use draw::{Entity, Group, View};
-use frame::{Action, Frame};
+use session_input::Action;
 use std::rc::Rc;
+use world_view::Frame;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -350,7 +351,7 @@ fn Description(props: &DescriptionProps) -> Html {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frame::LinkView;
+    use world_view::LinkView;
 
     fn link_commands(cuts: &[(&str, &str)], one_way: bool) -> Vec<String> {
         let names = ["m1", "m2", "m3"];

@@ -9,9 +9,9 @@ use crate::session::state::SessionState;
 use crate::widgets::auto_scroll::{AutoScroll, follow_on_resize, scroll_handler};
 use crate::widgets::text::render_code_spans;
 use crate::widgets::use_watch;
-use draw::texts;
-use frame::{Frame, LogKind, LogLine, Sentence};
+use primitives::{Sentence, texts};
 use std::rc::Rc;
+use world_view::{Frame, LogKind, LogLine};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -28,7 +28,7 @@ pub(crate) fn Events(props: &Props) -> Html {
     use_watch((), (list.clone(), end.clone()), move |(), (list, end)| follow_on_resize(list, end));
     let newest = props.frame.log.last().map(|line| line.seq);
     use_watch(newest, list.clone(), move |_, list| end.borrow_mut().scroll_to_end(&list));
-    let is_translated = current_language() != draw::Language::ENGLISH;
+    let is_translated = current_language() != primitives::Language::ENGLISH;
     let version = |state: &SessionState| [state.frame.log.last().map_or(0, |it| it.seq), 0];
     let schedule = Schedule { version, idle_interval_ticks: 1, ..Schedule::EVERY_MOMENT };
     let sentences = use_report(

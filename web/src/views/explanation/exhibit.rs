@@ -2,7 +2,7 @@
 
 use super::text_of;
 use crate::browser::language::{fill, say};
-use why::{ChainLink, Excerpt, ExcerptLine, Exhibit, LineNote, LinkState};
+use why_data::{ChainLink, Excerpt, ExcerptLine, Exhibit, LineNote, LinkState};
 use yew::prelude::*;
 
 pub(super) fn render_exhibit(exhibit: &Exhibit) -> Html {

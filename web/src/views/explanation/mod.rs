@@ -23,7 +23,8 @@ use gloo::utils::document;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
-use why::{Explanation, Question, Repair, Sentence};
+use why::Sentence;
+use why_data::{Explanation, Question, Repair};
 use yew::prelude::*;
 
 pub(crate) fn render_explanation(session: SessionHandle, state: &SessionState) -> Html {
@@ -54,7 +55,7 @@ struct Props {
     /// The position of the lesson's walkthrough.
     guided_step: Option<usize>,
     /// The steps before this time are left out, except the last.
-    since_us: frame::Micros,
+    since_us: primitives::Micros,
 }
 
 fn text_of(sentence: &Sentence) -> String {
@@ -89,7 +90,7 @@ fn ExplanationPanes(props: &Props) -> Html {
     let explanation = use_memo((), |()| {
         let explain = MODULE.get().expect("it was loaded before this was rendered").explain;
         let mut explanation =
-            explain(&frame::decode(&props.facts).unwrap_or_default(), &props.question);
+            explain(&primitives::decode(&props.facts).unwrap_or_default(), &props.question);
         let earlier =
             explanation.steps.iter().take_while(|it| it.state.time_us < props.since_us).count();
         explanation.steps.drain(..earlier.min(explanation.steps.len().saturating_sub(1)));
@@ -129,7 +130,7 @@ fn ExplanationPanes(props: &Props) -> Html {
                 ref={pane}
                 class="pane explanation-picture"
                 tabindex="-1"
-                aria-label={String::from_iter(why::markup::spans(&text_of(&explanation.question)))}
+                aria-label={String::from_iter(why_data::markup::spans(&text_of(&explanation.question)))}
                 data-testid="explanation"
             >
                 <div class="explanation-head" aria-live="polite">

@@ -6,15 +6,15 @@ pub(super) use view::render;
 
 use crate::session::query::{Encoded, Query};
 use frame::{FromLab, ToLab};
-use mvcc_report::Report;
 use std::rc::Rc;
+use store_report::mvcc::Report;
 
 pub(crate) struct KeyHistory {
     /// `None` if no member is running.
     report: Option<Rc<Report>>,
 }
 
-impl Query for mvcc_report::Query {
+impl Query for store_report::mvcc::Query {
     type Report = KeyHistory;
 
     fn into_message(self, call: u64) -> ToLab {
@@ -22,7 +22,7 @@ impl Query for mvcc_report::Query {
     }
 
     fn decode(reply: FromLab) -> Option<KeyHistory> {
-        let report: Option<Report> = frame::decode(&Encoded::decode(reply)?).ok()?;
+        let report: Option<Report> = primitives::decode(&Encoded::decode(reply)?).ok()?;
         Some(KeyHistory { report: report.map(Rc::new) })
     }
 }

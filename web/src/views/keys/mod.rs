@@ -9,8 +9,10 @@ pub(super) use view::render;
 
 pub(crate) use rows::{Kind, Row};
 
-use frame::{Frame, KeyQueryRange, KeyReply, MemberView, PairView, PairsView, Role, Status};
+use primitives::{Role, Status};
 use std::rc::Rc;
+use store_report::{KeyQueryRange, KeyReply, PairView, PairsView};
+use world_view::{Frame, MemberView};
 
 /// The number of value bytes fetched for a row, and for a key's details.
 const ROW_VALUE_BYTES: u32 = 160;

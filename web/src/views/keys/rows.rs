@@ -2,8 +2,8 @@
 //! active row across updates.
 
 use super::KeyResults;
-use frame::{KeyQueryRange, PairView, PairsView};
 use std::rc::Rc;
+use store_report::{KeyQueryRange, PairView, PairsView};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Row {

@@ -7,9 +7,9 @@ use crate::session::state::Replies;
 use crate::session::why_button::render_why_button;
 use crate::widgets::extras::{Extra, use_extras};
 use draw::kubernetes::{Headline, Tone};
-use frame::Frame;
 use std::rc::Rc;
-use why::Question;
+use why_data::Question;
+use world_view::Frame;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -8,8 +8,8 @@ pub(crate) mod view;
 use crate::browser::language::current_language;
 use crate::session::state::Replies;
 use draw::kubernetes::{Model, Reports};
-use frame::Frame;
 use std::rc::Rc;
+use world_view::Frame;
 use yew::prelude::*;
 
 /// The model for the newest replies. `None` until every machine has replied.

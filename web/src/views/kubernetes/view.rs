@@ -6,8 +6,8 @@ use crate::session::handle::{Request, SessionHandle};
 use crate::session::state::Replies;
 use crate::widgets::size::use_drawing_size;
 use draw::kubernetes::{Anchor, Group, GroupKind, Model, Rect, Shape, layout};
-use frame::Frame;
 use std::rc::Rc;
+use world_view::Frame;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

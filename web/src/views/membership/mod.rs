@@ -16,8 +16,10 @@ use draw::members::{
     Card, Change, DISC_SIZE, EntryCopy, EntryStep, Forecast, JourneyStep, Membership, Outcome,
     Progress, Seat, Seats, memberships, settling_s,
 };
-use frame::{Frame, Micros};
-use why::{Facts, Question};
+use primitives::Micros;
+use why::Facts;
+use why_data::Question;
+use world_view::Frame;
 use yew::prelude::*;
 
 /// The facts about a change are news when a command ends, or a member's list, role or process changes.
@@ -54,7 +56,7 @@ struct ClustersProps {
     frame: ByIdentity<Frame>,
     report: ByIdentity<draw::members::Report>,
     alarms: crate::session::state::Alarms,
-    language: draw::Language,
+    language: primitives::Language,
     epoch: u64,
     input_us: Micros,
     has_kubeadm: bool,
@@ -233,10 +235,10 @@ fn MembershipView(props: &Props) -> Html {
 /// The class and the note of a member's card while a change to it is pointed at.
 fn describe_afterwards(change: Change) -> (&'static str, &'static str) {
     match change {
-        Change::Promote => ("rising", draw::texts("would vote")),
-        Change::Remove => ("leaving", draw::texts("would leave")),
-        _ if change.is_fault() => ("leaving", draw::texts("would be down")),
-        _ => ("returning", draw::texts("would be up")),
+        Change::Promote => ("rising", primitives::texts("would vote")),
+        Change::Remove => ("leaving", primitives::texts("would leave")),
+        _ if change.is_fault() => ("leaving", primitives::texts("would be down")),
+        _ => ("returning", primitives::texts("would be up")),
     }
 }
 

@@ -12,7 +12,7 @@ use crate::widgets::extras::render_tools;
 use alerts::{render_alert_list, render_alert_toggle};
 use chart::ChartView;
 use draw::metrics::{Chart, colour_class};
-use draw::texts;
+use primitives::texts;
 use std::rc::Rc;
 use timeline::metrics::TimeRange;
 use web_sys::HtmlSelectElement;

@@ -10,9 +10,9 @@ use crate::widgets::size::use_drawing_size;
 use crate::widgets::text::render_code_spans;
 use draw::log::{Content, LogGrid, Target};
 use draw::{Cluster, Highlights};
-use frame::Frame;
 use std::rc::Rc;
-use why::Question;
+use why_data::Question;
+use world_view::Frame;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

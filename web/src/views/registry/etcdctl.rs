@@ -2,9 +2,11 @@
 
 use crate::session::HOST;
 use crate::session::query::Query;
-use frame::command_line::join;
-use frame::kubernetes::{EtcdClient, KubeQuery, KubeReply};
-use frame::{Frame, FromLab, Status, ToLab};
+use frame::{FromLab, ToLab};
+use host_query::command_line::join;
+use primitives::Status;
+use world_view::Frame;
+use world_view::kubernetes::{EtcdClient, KubeQuery, KubeReply};
 
 /// The machine of an API server, and `etcdctl` with that server's endpoints and certificates. One
 /// whose own member runs comes first.
@@ -39,13 +41,13 @@ impl Query for CheckEdit {
         let CheckEdit { yaml, is_protobuf } = self;
         ToLab::Kubernetes {
             call,
-            question: frame::encode(&KubeQuery::CheckEdit { yaml, is_protobuf }),
+            question: primitives::encode(&KubeQuery::CheckEdit { yaml, is_protobuf }),
         }
     }
 
     fn decode(reply: FromLab) -> Option<Self::Report> {
         let FromLab::Kubernetes { told, .. } = reply else { return None };
-        told.iter().find_map(|reply| match frame::decode(reply) {
+        told.iter().find_map(|reply| match primitives::decode(reply) {
             Ok(KubeReply::Edit(checked)) => Some(checked),
             _ => None,
         })

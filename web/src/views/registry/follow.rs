@@ -2,9 +2,9 @@
 
 use draw::registry::closeup::Closeup;
 use draw::registry::follow::{Chain, Step};
-use frame::Micros;
-use frame::kubernetes::WriteView;
+use primitives::Micros;
 use std::rc::Rc;
+use world_view::kubernetes::WriteView;
 
 #[derive(Debug, Default)]
 pub(crate) struct Follow {

@@ -7,7 +7,7 @@
 use draw::registry::ROOT;
 use draw::registry::explorer::Explorer;
 use draw::registry::index::Entry;
-use frame::{KeyQueryRange, PairView, PairsView};
+use store_report::{KeyQueryRange, PairView, PairsView};
 
 /// The maximum number of keys in one reply, which bounds the time to decode it.
 pub(super) const PAGE_KEYS: u32 = 1_000;

@@ -17,12 +17,15 @@ use draw::registry::explorer::{Action, Explorer, Node};
 use draw::registry::follow::{chains, is_break, owners};
 use draw::registry::writes::{is_lease, merge_views};
 use follow::Follow;
-use frame::kubernetes::{DecodedValue, KubeQuery, KubeReply, ServerView, Versions, WriteView};
-use frame::{Frame, FromLab, KeyQuery, KeyQueryRange, Micros, PairView, Status, ToLab};
+use frame::{FromLab, ToLab};
 use listing::Listing;
+use primitives::{Micros, Status};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use store_report::{KeyQuery, KeyQueryRange, PairView};
+use world_view::Frame;
+use world_view::kubernetes::{DecodedValue, KubeQuery, KubeReply, ServerView, Versions, WriteView};
 
 /// While nobody touches `/registry`, the write log is read this rarely. It is the largest reply.
 const IDLE_SERVER_INTERVAL_MS: f64 = 8_000.0;
@@ -206,7 +209,7 @@ impl Registry {
         }
         let look =
             |ranges| ToLab::KeyQuery { call, query: KeyQuery { ranges, ..KeyQuery::default() } };
-        let request = |request| ToLab::Kubernetes { call, question: frame::encode(&request) };
+        let request = |request| ToLab::Kubernetes { call, question: primitives::encode(&request) };
         let key = self.selected_key();
         let is_resting = self.is_idle && self.tick_ms < self.server_ms + IDLE_SERVER_INTERVAL_MS;
         let needs_server = self.view != View::Registry || !is_resting;
@@ -251,7 +254,7 @@ impl Registry {
         };
         match (query, message) {
             (Query::Server, FromLab::Kubernetes { told: reply, .. }) => {
-                let view = |reply: &Vec<u8>| match frame::decode(reply) {
+                let view = |reply: &Vec<u8>| match primitives::decode(reply) {
                     Ok(KubeReply::Server(view)) => Some(view),
                     _ => None,
                 };
@@ -279,7 +282,7 @@ impl Registry {
                 }
             }
             (Query::Decode, FromLab::Kubernetes { told: reply, .. }) => {
-                let decoded = reply.iter().find_map(|reply| match frame::decode(reply) {
+                let decoded = reply.iter().find_map(|reply| match primitives::decode(reply) {
                     Ok(KubeReply::Value(decoded)) => Some(decoded),
                     _ => None,
                 });
@@ -289,7 +292,7 @@ impl Registry {
                 }
             }
             (Query::Versions, FromLab::Kubernetes { told: replies, .. }) => {
-                let all = replies.iter().filter_map(|reply| match frame::decode(reply) {
+                let all = replies.iter().filter_map(|reply| match primitives::decode(reply) {
                     Ok(KubeReply::Versions(versions)) => Some(versions),
                     _ => None,
                 });

@@ -1,8 +1,9 @@
 //! Tests of the queries for Kubernetes' data, and of the handling of their responses.
 
 use super::*;
-use frame::kubernetes::ValueSegment;
-use frame::{KeyReply, MemberView, PairsView};
+use store_report::{KeyReply, PairsView};
+use world_view::MemberView;
+use world_view::kubernetes::ValueSegment;
 
 fn registry_with_view(view: View) -> Registry {
     let mut registry = Registry::default();
@@ -19,7 +20,7 @@ fn kube_reply(call: u64, reply: &KubeReply) -> FromLab {
     // Another machine has no API server.
     FromLab::Kubernetes {
         call,
-        told: vec![frame::encode(&KubeReply::NoApiServer), frame::encode(reply)],
+        told: vec![primitives::encode(&KubeReply::NoApiServer), primitives::encode(reply)],
     }
 }
 
@@ -133,7 +134,7 @@ fn a_late_value_is_not_shown_for_another_key() {
 
 #[test]
 fn an_edited_object_is_put_with_a_shell_command() {
-    use frame::command_line::{is_edited_value, put_edited_value};
+    use host_query::command_line::{is_edited_value, put_edited_value};
     let plain = put_edited_value("etcdctl", "/registry/a", "{\"kind\":\"A\"}\n", false);
     assert_eq!(plain, "etcdctl put /registry/a <<'END'\n{\"kind\":\"A\"}\nEND");
     let line = put_edited_value("etcdctl", "/registry/it's", "a: |\n  b\nEND\n", true);
@@ -151,7 +152,7 @@ fn etcdctl_runs_where_an_api_server_has_a_running_member() {
         ..MemberView::default()
     };
     let members = vec![member("a", Status::Paused), member("b", Status::Running)];
-    let client = |machine: &str| frame::kubernetes::EtcdClient {
+    let client = |machine: &str| world_view::kubernetes::EtcdClient {
         machine: machine.into(),
         flags: vec!["--cacert".into(), format!("/{machine} ca")],
     };

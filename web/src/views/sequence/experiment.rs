@@ -8,10 +8,12 @@ use crate::session::handle::{Request, SessionHandle};
 use crate::session::query::Query;
 use crate::session::state::SessionState;
 use draw::sequence::elections::{Election, election_after};
-use frame::session::{Moment, RecordedInput, Seek, SessionInput, SessionLog};
-use frame::{Action, FromLab, Micros, ProcessAction, ToLab, session};
+use frame::session::Seek;
+use frame::{FromLab, ToLab, session};
 use gloo::timers::callback::Timeout;
 use js_sys::Date;
+use primitives::Micros;
+use session_input::{Action, Moment, ProcessAction, RecordedInput, SessionInput, SessionLog};
 use std::cell::RefCell;
 use std::rc::Rc;
 use timeline::sequence::Sequence;
@@ -181,7 +183,7 @@ impl Runner {
         match message {
             _ if !self.experiment.is_active() => {}
             Ok(FromLab::Ready) => self.send(&elections_until(self.until_us)),
-            Ok(FromLab::Timeline { answer, .. }) => match frame::decode(&answer) {
+            Ok(FromLab::Timeline { answer, .. }) => match primitives::decode(&answer) {
                 Ok(sequence) => self.advance(&sequence),
                 Err(text) => self.set_phase(Phase::Failed(text)),
             },

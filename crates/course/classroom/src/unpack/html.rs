@@ -1,4 +1,5 @@
-//! Removes HTML and XML markup, whose letters would otherwise be read as part of a code.
+//! Removes HTML, XML and RTF markup and JSON's escapes, whose letters would otherwise be read as part
+//! of a code.
 //!
 //! A code has only ASCII letters and digits. No named entity stands for one of those, so no table of
 //! entities is needed.
@@ -10,14 +11,13 @@ use crate::submission::MARKER;
 const ENTITY_BYTES_MAX: usize = 33;
 
 pub(super) fn strip_markup(html: &[u8]) -> Vec<u8> {
-    // Without its zero bytes, the ASCII in UTF-16 is readable.
-    let html: Vec<u8> = html.iter().copied().filter(|byte| *byte != 0).collect();
-    let mut rest = html.as_slice();
+    let mut rest = html;
     let mut text = Vec::new();
     while let Some(byte) = rest.split_off_first() {
         match byte {
             b'<' => rest = skip_tag(rest).unwrap_or(rest),
             b'&' => text.extend(take_entity(&mut rest)),
+            b'\\' => rest = skip_control_word(rest),
             _ => text.push(*byte),
         }
     }
@@ -29,6 +29,13 @@ fn skip_tag(text: &[u8]) -> Option<&[u8]> {
     let (tag, rest) = text.split_at(text.iter().position(|byte| b"<>".contains(byte))?);
     let is_tag = tag.first().is_some_and(|it| it.is_ascii_alphabetic() || b"/!?".contains(it));
     rest.strip_prefix(b">").filter(|_| is_tag && !normalise_code(tag).contains(MARKER))
+}
+
+/// The text after `par` or `fs24` in RTF, or after `n` in JSON, where a digit belongs to the code.
+fn skip_control_word(text: &[u8]) -> &[u8] {
+    let letters = text.iter().take_while(|byte| byte.is_ascii_lowercase()).count();
+    let digits = text[letters..].iter().take_while(|byte| letters > 1 && byte.is_ascii_digit());
+    &text[letters + digits.count()..]
 }
 
 /// Consumes an entity after its `&`. Returns its character if that could be part of a code.

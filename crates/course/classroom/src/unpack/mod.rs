@@ -7,6 +7,8 @@ mod html;
 mod mail;
 mod zip;
 
+use primitives::text::utf16_units;
+
 use crate::{DecodeError, Submission};
 
 /// The largest zip archive, mail or mailbox, and the largest file in one.
@@ -70,9 +72,12 @@ impl Reader {
 
     /// Several codes in one text are numbered.
     fn read_text(&mut self, path: &str, text: &[u8]) -> Vec<Entry> {
+        let decoded = utf16_units(text).map(|units| String::from_utf16_lossy(&units));
+        let text = decoded.as_ref().map_or(text, String::as_bytes);
+
         let mut results = Submission::read_all(text);
-        // A plain text can contain `<` and `&` too, so the better reading is taken.
-        if text.iter().any(|byte| b"<&".contains(byte)) {
+        // A plain text can contain these characters too, so the better reading is taken.
+        if text.iter().any(|byte| b"<&\\".contains(byte)) {
             let without_markup = Submission::read_all(&html::strip_markup(text));
             if without_markup.iter().flatten().count() >= results.iter().flatten().count() {
                 results = without_markup;

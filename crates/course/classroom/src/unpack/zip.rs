@@ -1,7 +1,6 @@
 //! Reads zip archives, including Word and OpenDocument files, which are zip archives of XML.
 
-use miniz_oxide::inflate::decompress_to_vec_with_limit;
-use rawzip::{CompressionMethod, ZipArchive, ZipFileHeaderRecord, ZipSliceArchive};
+use zip_files::{Archive, File};
 
 use super::{DEPTH_MAX, Entry, Reader, failure, join_path};
 use crate::DecodeError;
@@ -24,30 +23,27 @@ impl Reader {
         if depth >= DEPTH_MAX {
             return Err(DecodeError::NestedTooDeeply);
         }
-        let archive = ZipArchive::from_slice(bytes).map_err(|_| DecodeError::DamagedArchive)?;
-        let find = |name: &str| {
-            let mut files = archive.entries().flatten();
-            files.find(|file| file.file_path().as_bytes() == name.as_bytes())
-        };
+        let archive = Archive::open(bytes)?;
+        let find = |name: &str| archive.files().flatten().find(|file| file.path == name);
         if let Some((_, text)) = DOCUMENTS.iter().find(|(marker, _)| find(marker).is_some()) {
-            let xml = self.extract(&archive, &find(text).ok_or(DecodeError::NotAResult)?)?;
+            let xml = self.unpack(&find(text).ok_or(DecodeError::NotAResult)?)?;
             return Ok(self.read_text(path, &xml));
         }
+
         let mut entries = Vec::new();
-        for file in archive.entries() {
+        for file in archive.files() {
             let Ok(file) = file else {
                 entries.extend(failure(path, DecodeError::DamagedArchive));
                 break;
             };
-            let name = primitives::text::decode_zip_path(file.file_path().as_bytes());
-            if name.ends_with('/') || is_file_manager_metadata(&name) {
+            if is_file_manager_metadata(&file.path) {
                 continue;
             }
             if !self.take_entry() {
                 break;
             }
-            let path = join_path(path, &name);
-            entries.extend(match self.extract(&archive, &file) {
+            let path = join_path(path, &file.path);
+            entries.extend(match self.unpack(&file) {
                 Ok(bytes) => self.read_file(&path, &bytes, depth + 1),
                 Err(error) => failure(&path, error),
             });
@@ -55,29 +51,19 @@ impl Reader {
         Ok(entries)
     }
 
-    /// Never unpacks more than the declared size, so a false size cannot get around the limits.
-    fn extract(
-        &mut self,
-        archive: &ZipSliceArchive<&[u8]>,
-        file: &ZipFileHeaderRecord<'_>,
-    ) -> Result<Vec<u8>, DecodeError> {
-        if file.flags().is_encrypted() {
-            return Err(DecodeError::Encrypted);
+    fn unpack(&mut self, file: &File<'_>) -> Result<Vec<u8>, DecodeError> {
+        self.take_bytes(file.size_bytes())?;
+        Ok(file.unpack()?)
+    }
+}
+
+impl From<zip_files::Error> for DecodeError {
+    fn from(error: zip_files::Error) -> DecodeError {
+        match error {
+            zip_files::Error::Damaged => DecodeError::DamagedArchive,
+            zip_files::Error::Encrypted => DecodeError::Encrypted,
+            zip_files::Error::UnsupportedMethod => DecodeError::UnsupportedArchive,
         }
-        let entry = archive.get_entry(file.wayfinder()).map_err(|_| DecodeError::DamagedArchive)?;
-        let size = file.uncompressed_size_hint();
-        // The packed size counts too, because many entries can point at the same data.
-        self.take_bytes(size.max(file.compressed_size_hint()))?;
-        let bytes = match file.compression_method() {
-            CompressionMethod::STORE => Some(entry.data().to_vec()),
-            CompressionMethod::DEFLATE => {
-                decompress_to_vec_with_limit(entry.data(), size as usize).ok()
-            }
-            _ => return Err(DecodeError::UnsupportedArchive),
-        };
-        bytes
-            .filter(|bytes| rawzip::crc32(bytes) == file.crc32())
-            .ok_or(DecodeError::DamagedArchive)
     }
 }
 

@@ -15,7 +15,8 @@ use std::io::{self, Read};
 
 use flate2::CrcReader;
 use flate2::bufread::DeflateDecoder;
-use inspect_report::{Name, OpenError};
+use rawzip::CompressionMethod;
+use store_report::snapshot::{Name, OpenError};
 
 use crate::header::{PROBE_BYTES, archive_format, has_bolt_magic, identify_format};
 use crate::{MemoryFile, Source};
@@ -165,16 +166,15 @@ impl Search {
         let entries = zip::read_directory(source)?;
         let total = entries.iter().fold(0_u64, |total, entry| total.saturating_add(entry.size));
         self.check_declared_size(total, depth + 1)?;
-        for entry in entries.iter().filter(|entry| entry.size > 0) {
+        for entry in entries {
             if entry.is_encrypted {
                 return Err(refuse(OpenError::EncryptedArchive));
             }
-            let range = entry.data_range(source)?;
-            let packed = read_range(source, range);
+            let packed = read_range(source, entry.data_range);
             let content: Box<dyn Read + '_> = match entry.method {
-                zip::STORED => Box::new(packed),
-                zip::DEFLATED => Box::new(DeflateDecoder::new(packed)),
-                method => return Err(refuse(OpenError::ZipMethod(method))),
+                CompressionMethod::STORE => Box::new(packed),
+                CompressionMethod::DEFLATE => Box::new(DeflateDecoder::new(packed)),
+                method => return Err(refuse(OpenError::ZipMethod(method.as_u16()))),
             };
             // One more byte reveals a false size without unpacking the rest.
             let mut content = CrcReader::new(content.take(entry.size.saturating_add(1)));

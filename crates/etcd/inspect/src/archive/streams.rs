@@ -5,7 +5,7 @@ use std::io::{self, BufRead, BufReader, Read};
 use std::ops::Range;
 
 use flate2::bufread::GzDecoder;
-use inspect_report::OpenError;
+use store_report::snapshot::OpenError;
 
 use super::{refuse, too_large};
 use crate::Source;

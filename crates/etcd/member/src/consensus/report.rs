@@ -1,10 +1,10 @@
 //! Reports the raft state to the checkers and in the member's status.
 
 use bytes::Bytes;
-use mvcc_report::inside;
 use protobuf::Message as _;
 use raft::eraftpb::{Entry, EntryType, Message, MessageType};
 use raft_rules::{LogEntry, MessageContents};
+use store_report::mvcc::inside;
 
 use super::log_files::{Log, fatal_text, read_log};
 use super::node::Votes;

@@ -1,7 +1,7 @@
 //! Answers the History view's query from the store, the lessor and the watch hub.
 
 use mvcc::{KeyRange, WatchProgress, prefix_end};
-use mvcc_report::{LIST_MAX, Query, Report, Watcher};
+use store_report::mvcc::{LIST_MAX, Query, Report, Watcher};
 
 use super::Member;
 use crate::Micros;

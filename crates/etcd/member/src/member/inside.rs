@@ -2,8 +2,8 @@
 //!
 //! The files are read with the code of a member's start, so the view shows what a restart would find.
 
-use mvcc_report::Query;
-use mvcc_report::inside::{Disk, Entry, Memory, Space};
+use store_report::mvcc::Query;
+use store_report::mvcc::inside::{Disk, Entry, Memory, Space};
 
 use super::Member;
 use crate::data_dir::{DB, DataDir};

@@ -5,8 +5,8 @@
 //! would clutter the logs after every restart and election.
 
 use bytes::Bytes;
-use key_query::{KeyQuery, KeyQueryRange};
 use raft_rules::{Control, MessageContents, Report, Rule, RuleSet};
+use store_report::{KeyQuery, KeyQueryRange};
 
 use super::MemberProcess;
 use crate::conf_change::{Change, Kind};

@@ -29,8 +29,8 @@ mod writes;
 use std::sync::Arc;
 
 use auth::TokenProvider;
-use mvcc_report::inside::Recovery;
 use raft_rules::Decision;
+use store_report::mvcc::inside::Recovery;
 
 use crate::consensus::Consensus;
 use crate::counters::Counters;
@@ -145,7 +145,7 @@ impl Member {
 
     /// Inspects the stored data; `None` while the member is not running. This is not an input, so
     /// it has no effect on counters, traces or pending requests.
-    pub fn look(&self, look: &key_query::KeyQuery) -> Option<key_query::KeyReply> {
+    pub fn look(&self, look: &store_report::KeyQuery) -> Option<store_report::KeyReply> {
         let running = self.running.as_ref()?;
         let WalMetadata { member_id, cluster_id } = running.owner;
         Some(running.state.query(look, member_id, cluster_id))

@@ -3,8 +3,8 @@
 //! The WAL is the source of truth. The database holds the result of its entries up to some index,
 //! and the later ones are applied again once they are known to be committed.
 
-use mvcc_report::inside::Recovery;
 use proto::Profile;
+use store_report::mvcc::inside::Recovery;
 
 use super::backlog::Backlog;
 use super::{MemberProcess, RoleInTerm, Vote};

@@ -7,12 +7,12 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use mvcc::{KeyIndex, Lessor, Revision, Store};
-use mvcc_report::{
+use primitives::collect_ordered;
+use proto::mvccpb::KeyValue;
+use store_report::mvcc::{
     KEYS_MAX, Key, LEASE_KEYS_MAX, LIST_MAX, Lease, PREVIEW_BYTES, Query, REVISIONS_MAX, Report,
     VALUE_BYTES, Version, inside,
 };
-use primitives::collect_ordered;
-use proto::mvccpb::KeyValue;
 
 use super::{State, backend};
 use crate::Micros;
@@ -78,7 +78,7 @@ fn choose_window(store: &Store, query: &Query, report: &mut Report) {
     let start = end.saturating_sub(width);
     report.earlier = all[..start].last().copied();
     report.later = all[end..].iter().take(width).next_back().copied();
-    let revision = |number: &i64| mvcc_report::Revision {
+    let revision = |number: &i64| store_report::mvcc::Revision {
         number: *number,
         changes: store.keys_changed_at(*number).count() as u64,
     };
@@ -108,7 +108,7 @@ impl NearestRevisions {
 
 /// All keys under the prefix if they fit, and otherwise those that changed in the window.
 fn choose_keys(store: &Store, report: &mut Report) -> BTreeSet<Bytes> {
-    let changed_at = |rev: &mvcc_report::Revision| -> Vec<&Bytes> {
+    let changed_at = |rev: &store_report::mvcc::Revision| -> Vec<&Bytes> {
         store.keys_changed_at(rev.number).filter(|key| key.starts_with(&report.prefix)).collect()
     };
     let changed: Vec<Vec<&Bytes>> = report.revisions.iter().rev().map(changed_at).collect();

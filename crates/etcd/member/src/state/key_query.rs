@@ -1,14 +1,14 @@
 //! Read-only inspection of this member's stored data, for completion, panels, drills and lessons.
 //! It is not an input, so it has no effect on counters, traces or pending requests.
 
-use key_query::{
-    AuthView, KeyQuery, KeyQueryRange, KeyReply, KnownMember, LeaseView, NodeView, PairView,
-    PairsView, PermissionView,
-};
 use mvcc::RangeOptions;
 use proto::authpb::permission::Type;
 use proto::etcdserverpb::{AuthRoleGetRequest, AuthUserGetRequest};
 use proto::mvccpb::KeyValue;
+use store_report::{
+    AuthView, KeyQuery, KeyQueryRange, KeyReply, KnownMember, LeaseView, NodeView, PairView,
+    PairsView, PermissionView,
+};
 
 use super::{PERMS, State, key_tree};
 use crate::MemberInfo;

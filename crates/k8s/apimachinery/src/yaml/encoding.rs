@@ -24,11 +24,5 @@ pub fn decode_lossy(bytes: &[u8]) -> Cow<'_, str> {
 }
 
 fn decode_utf16(bytes: &[u8]) -> Option<String> {
-    let (unit, rest): (fn([u8; 2]) -> u16, _) = match bytes {
-        [0xff, 0xfe, rest @ ..] => (u16::from_le_bytes, rest),
-        [0xfe, 0xff, rest @ ..] => (u16::from_be_bytes, rest),
-        _ => return None,
-    };
-    let units: Vec<u16> = rest.as_chunks().0.iter().map(|pair| unit(*pair)).collect();
-    Some(String::from_utf16_lossy(&units))
+    primitives::text::utf16_units(bytes).map(|units| String::from_utf16_lossy(&units))
 }

@@ -9,12 +9,12 @@ use std::rc::Rc;
 use bytes::Bytes;
 use certs::{DialError, Peer};
 use client_go::Reachability;
-use kube_report::control_plane::Connection;
 use pki::handshake::ClientConfig;
 use posix::{CallResult, Kernel, Stream};
 use prost::Message;
 use proto::etcdserverpb::StatusResponse;
 use proto::{Code, Metadata, method};
+use world_view::kubernetes::control_plane::Connection;
 
 use super::{Failure, with_deadline};
 use crate::log::Log;

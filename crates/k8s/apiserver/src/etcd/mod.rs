@@ -11,7 +11,6 @@ use std::rc::Rc;
 use apimachinery::status::Status;
 use bytes::Bytes;
 use golang::klog;
-use kube_report::WriteView;
 use posix::Kernel;
 use proto::etcdserverpb::request_op::Request;
 use proto::etcdserverpb::{
@@ -19,6 +18,7 @@ use proto::etcdserverpb::{
     TxnResponse,
 };
 use proto::{Code, method};
+use world_view::kubernetes::WriteView;
 
 pub(crate) use client::Client;
 pub(crate) use compact::{run as compact, watch_compactions as follow_compactions};

@@ -1,7 +1,7 @@
 //! Explains the faults that a client finds in its own files and settings, before it asks any server.
 
 use host_query::command_line::Change as LineChange;
-use why::inspection::{Author, Execution, FailureKind, RefusalKind};
+use why_data::inspection::{Author, Execution, FailureKind, RefusalKind};
 
 use super::files::{file_name, parent};
 use super::paths::{explain_missing, explain_refusal, find_missing, is_listed};

@@ -1,7 +1,7 @@
 //! Explains which data a member serves: where its directory came from, and which restore is not in use.
 
-use why::ChainLink;
-use why::inspection::{Change, DataDir, Mount, Restored};
+use why_data::ChainLink;
+use why_data::inspection::{Change, DataDir, Mount, Restored};
 
 use super::files::{Line, is_within, numbered_lines, parent};
 use super::pending::explain_pending;

@@ -1,7 +1,7 @@
 //! Explains a certificate that is outside its validity period, and renews it.
 
 use timeline::facts::FaultKind;
-use why::inspection::{Certificate, File};
+use why_data::inspection::{Certificate, File};
 
 use super::tls::{ADMIN_CONF, API_LISTENER, End, FileTest, KUBEADM_PKI, is_valid_on, leaf};
 use super::{API_SERVER, Finding, Fix, KUBELET, Machine, Program};

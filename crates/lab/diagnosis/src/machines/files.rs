@@ -1,7 +1,7 @@
 //! The versions of a machine's files, and the change that gave a line its present text.
 
 use primitives::Micros;
-use why::inspection::{Change, File};
+use why_data::inspection::{Change, File};
 
 use super::{Finding, Fix, Machine};
 use crate::{LineNote, Sentence, code, fill};

@@ -3,8 +3,8 @@
 use host_query::command_line::{self, quote};
 use primitives::Micros;
 use timeline::facts::{HostId, TypedLine};
-use why::inspection::{Author, Change};
-use why::{ChainLink, Check, Excerpt, ExcerptLine};
+use why_data::inspection::{Author, Change};
+use why_data::{ChainLink, Check, Excerpt, ExcerptLine};
 
 use super::files::Line;
 use super::{Machine, Program};

@@ -2,7 +2,7 @@
 //! files, the route, a listener, its process, its configuration, TLS, a quorum and the data.
 //!
 //! A broken link is a [`Finding`]. Each has a condition that was checked against the machines'
-//! [inspections](why::inspection); where none holds, there is no finding. The history of the files
+//! [inspections](why_data::inspection); where none holds, there is no finding. The history of the files
 //! then says which input broke the link.
 
 pub(crate) mod clients;
@@ -34,18 +34,18 @@ pub(crate) mod tls;
 use std::cell::{Cell, RefCell};
 use std::ops::Deref;
 
-use kube_report::storage::{KeyEvent, Lookup};
 use primitives::Micros;
 use timeline::facts::{
     ClusterState, Facts, Fault, HostId, KeyChange, Member, MemberIndex, MemberState, TypedLine,
     Write, WriteFact, WriteKind, WriteOrigin,
 };
+use world_view::kubernetes::storage::{KeyEvent, Lookup};
 
 pub(crate) use finding::{Finding, Fix};
 pub(crate) use program::{API_SERVER, ETCD, KUBELET, Program};
 pub(crate) use repair::Plan;
 
-use why::inspection::{Author, Execution, Inspection, ShellLine};
+use why_data::inspection::{Author, Execution, Inspection, ShellLine};
 
 /// A failed service can lead to another, which can lead back to it.
 const DEPTH_MAX: u8 = 4;

@@ -2,7 +2,7 @@
 //! middle of a line, or an edit that changed nothing. Neither is blamed.
 
 use timeline::facts::TypedLine;
-use why::inspection::Change;
+use why_data::inspection::Change;
 
 use super::files::file_name;
 use super::{Machines, Program};

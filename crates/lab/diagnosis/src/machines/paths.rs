@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use host_query::command_line::Change as LineChange;
 use timeline::facts::TypedLine;
-use why::inspection::{FailureKind, File, Mount, Refusal, RefusalKind};
+use why_data::inspection::{FailureKind, File, Mount, Refusal, RefusalKind};
 
 use super::files::{Version, absolute, file_name, is_within, numbered_lines, parent};
 use super::program::{Starter, flag};

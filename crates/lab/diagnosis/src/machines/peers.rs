@@ -2,8 +2,8 @@
 //! or fails their TLS checks.
 
 use timeline::facts::{FaultKind, Member, MemberIndex, Peer, WriteKind};
-use why::inspection::{Author, FailureKind};
 use why::model::{Model, SLOW_DISK_US};
+use why_data::inspection::{Author, FailureKind};
 
 use super::data::{self, Origin};
 use super::finding::Command;

@@ -1,6 +1,6 @@
 //! Explains why an edit of a server's settings has had no effect.
 
-use why::inspection::Unit;
+use why_data::inspection::Unit;
 
 use super::files::{file_name, lines_only_in, numbered_lines};
 use super::finding::Restart;

@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use primitives::Micros;
 use timeline::facts::{MemberIndex, TypedLine};
-use why::inspection::{
+use why_data::inspection::{
     Author, Change, Execution, File, Manifest, Mount, ShellLine, Unit, UnitResult,
 };
 

@@ -2,7 +2,7 @@
 
 use host_query::command_line::quote_remote;
 use timeline::facts::{HostId, TypedLine};
-use why::Repair;
+use why_data::Repair;
 
 use super::files::is_within;
 use super::finding::{Command, Restart};

@@ -1,7 +1,7 @@
 //! Explains why a server is not running, and in particular why systemd does not run it.
 
 use timeline::facts::FaultKind;
-use why::inspection::{Author, Unit, UnitLoadError, UnitResult};
+use why_data::inspection::{Author, Unit, UnitLoadError, UnitResult};
 
 use super::files::numbered_lines;
 use super::finding::Restart;

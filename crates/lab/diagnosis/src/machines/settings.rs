@@ -169,7 +169,7 @@ pub(super) fn note_unexpanded(server: Program<'_>, finding: &mut Finding) {
         .run
         .failure
         .as_ref()
-        .is_some_and(|it| it.kind == why::inspection::FailureKind::Flags);
+        .is_some_and(|it| it.kind == why_data::inspection::FailureKind::Flags);
     let values = server.run.args.iter().chain(server.run.env.iter().map(|it| &it.value));
     if let Some(value) = values
         .filter(|_| matches!(server.starter, Starter::Unit(_)))

@@ -1,6 +1,6 @@
 //! Explains why a server exited: its flags, its files, its addresses, its cluster or its data.
 
-use why::inspection::{DataDir, FailureKind};
+use why_data::inspection::{DataDir, FailureKind};
 
 use super::files::{Edit, Line, lines_only_in, numbered_lines};
 use super::joins::{explain_bootstrap, initial_cluster, own_entry, rejoin};
@@ -106,7 +106,7 @@ fn explain_full_disk(server: Program<'_>) -> Option<Finding> {
     {
         finding.blame(
             line.time_us,
-            &why::inspection::Author::Line(line.clone()),
+            &why_data::inspection::Author::Line(line.clone()),
             fill("You filled the disk of {0}", &[&server.value("name")]),
         );
     }
@@ -188,7 +188,7 @@ fn blame_damage(server: Program<'_>, finding: &mut Finding) {
         .filter(|it| it.run.served_as.is_some())
         .map(|it| it.run.began_us)
         .max();
-    let is_own = |it: &&why::inspection::Change| {
+    let is_own = |it: &&why_data::inspection::Change| {
         super::files::is_within(&it.path, dir)
             && Some(it.time_us) > since_us
             && it.before.is_some()
@@ -450,7 +450,11 @@ pub(super) fn explain_removed(server: Program<'_>) -> Option<Finding> {
     });
     if let Some((removal, line)) = removal.and_then(|it| Some((it, it.line()?))) {
         let text = fill("You removed the member {0}", &[&server.value("name")]);
-        finding.blame(removal.state.time_us, &why::inspection::Author::Line(line.clone()), text);
+        finding.blame(
+            removal.state.time_us,
+            &why_data::inspection::Author::Line(line.clone()),
+            text,
+        );
     }
     let is_forced = |it: &Program<'_>| {
         it.value("force-new-cluster") == "true" && it.machine.index != server.machine.index

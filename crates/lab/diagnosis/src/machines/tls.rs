@@ -3,7 +3,7 @@
 //! It compares names, dates and key identifiers, and verifies no signature. So it can miss a fault,
 //! but each one that it reports would fail Go's verification too.
 
-use why::inspection::{Certificate, File};
+use why_data::inspection::{Certificate, File};
 
 use super::files::{Version, file_name, parent};
 use super::program::flag;

@@ -3,8 +3,8 @@
 
 use bash::scan::SimpleCommand;
 use etcdctl::outline::{self, Api, FlagSummary};
-use key_query::{KeyQuery, KeyReply};
 use primitives::Sentence;
+use store_report::{KeyQuery, KeyReply};
 
 use super::candidates::{Candidates, Prefix, Suffix};
 use super::others::{self, EntryFilter, add_paths, complete_path};

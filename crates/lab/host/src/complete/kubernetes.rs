@@ -3,7 +3,7 @@
 
 use apimachinery::resources::{Resource, builtin, find};
 use cobra::outline::CompletionContext;
-use key_query::{KeyQuery, KeyQueryRange};
+use store_report::{KeyQuery, KeyQueryRange};
 
 use super::candidates::{Candidates, Prefix, Suffix};
 use super::others::{EntryFilter, complete_path};

@@ -19,9 +19,9 @@ mod tests;
 use actor::HostReply;
 use bash::scan::{self, EndContext, Scan, SimpleCommand};
 use host_query::Completion;
-use key_query::{KeyQuery, KeyReply};
 use posix::Files;
 use proto::Profile;
+use store_report::{KeyQuery, KeyReply};
 
 use crate::shell_snapshot::ShellSnapshot;
 use candidates::{Candidates, Prefix};

@@ -2,9 +2,9 @@
 
 use bash::scan::split_assignment;
 use etcdctl::outline::{self, Api};
-use key_query::{KeyQuery, KeyQueryRange, KeyReply};
 use posix::{path, to_strings};
 use primitives::Sentence;
+use store_report::{KeyQuery, KeyQueryRange, KeyReply};
 
 use super::candidates::{Candidates, Prefix, Suffix};
 use super::{ClusterLookup, State, etcdctl as tool};

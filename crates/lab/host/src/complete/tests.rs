@@ -4,10 +4,10 @@ use std::rc::Rc;
 
 use actor::{HostOptions, HostReply};
 use bash::scan::scan;
-use key_query::{KeyQuery, KeyReply, KnownMember, LeaseView, NodeView, PairView, PairsView};
 use posix::User;
 use proptest::prelude::*;
 use proto::Profile;
+use store_report::{KeyQuery, KeyReply, KnownMember, LeaseView, NodeView, PairView, PairsView};
 
 use super::{State, complete};
 use crate::host::build_machine;
@@ -97,7 +97,7 @@ fn fake_key_reply(look: &KeyQuery) -> KeyReply {
     let key = |key: &[u8]| PairView { key: key.to_vec(), ..PairView::default() };
     let all: [&[u8]; 7] =
         [b"a key", b"it's", b"/a/b", b"/a/$x", "é".as_bytes(), b"\xff\xfe", b"a\nb"];
-    let within = |range: &key_query::KeyQueryRange| PairsView {
+    let within = |range: &store_report::KeyQueryRange| PairsView {
         pairs: all.iter().filter(|k| k.starts_with(&range.key)).map(|k| key(k)).collect(),
         count: 7,
         ..PairsView::default()

@@ -13,7 +13,7 @@ mod grammar;
 mod options;
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -118,12 +118,6 @@ fn missing_tool(dir: &Path, at: usize) -> Option<String> {
     names.find(|name| !is_installed(name) && is_tool(name)).map(String::from)
 }
 
-fn scratch_dir(name: &str) -> PathBuf {
-    let dir = std::env::temp_dir().join(format!("etcd-lab-shell-{name}-{}", std::process::id()));
-    fs::create_dir_all(&dir).expect("a folder for scripts");
-    dir
-}
-
 /// The scripts of the corpus: one per paragraph, each preceded by a line describing it.
 fn corpus() -> Vec<String> {
     include_str!("corpus.txt")
@@ -150,7 +144,7 @@ fn uses_column(script: &str) -> bool {
 #[ignore = "needs /usr/bin/column"]
 fn scripts_with_column_behave_as_in_bash() {
     let scripts = Vec::from_iter(corpus().into_iter().filter(|script| uses_column(script)));
-    assert_same_as_bash(&scripts, &scratch_dir("column"));
+    assert_same_as_bash(&scripts, tempfile::tempdir().expect("a temporary directory").path());
 }
 
 #[test]
@@ -163,7 +157,7 @@ fn scripts_behave_as_in_bash() {
     scripts.retain(|script| !uses_column(script));
     scripts.extend(error_scripts());
     scripts.extend((first..first + count.unwrap_or(SCRIPTS)).map(grammar::random_script));
-    assert_same_as_bash(&scripts, &scratch_dir("all"));
+    assert_same_as_bash(&scripts, tempfile::tempdir().expect("a temporary directory").path());
 }
 
 fn assert_same_as_bash(scripts: &[String], dir: &Path) {
@@ -194,7 +188,6 @@ fn assert_same_as_bash(scripts: &[String], dir: &Path) {
             }
         }
     }
-    fs::remove_dir_all(dir).expect("the folder goes");
     println!("{} scripts, {differ} differ", scripts.len());
     assert!(compared * 10 >= scripts.len() * 9, "bash finished only {compared} scripts");
     assert!(differ == 0, "{differ} of {} scripts differ:\n{report}", scripts.len());

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use frame::kubernetes::WriteKind;
 use lab::InProcess;
+use world_view::kubernetes::WriteKind;
 
 use super::normalisation::Normaliser;
 use crate::registry;

@@ -1,7 +1,7 @@
 //! One session for each kind of cause, from `cases.txt`.
 
-use frame::MachineOptions;
 use lab::SessionOptions;
+use session_input::MachineOptions;
 
 use super::{Line, Lines, Script};
 

@@ -229,7 +229,7 @@ fn plain(words: &[Inline]) -> String {
 proptest! {
     #[test]
     fn the_teachers_text_stays_text(texts in vec(has_words(), 5), notes in text(), word in text()) {
-        let command = format!("echo {}", crate::shell::quote_word(&word.replace(['\r', '\n'], "")));
+        let command = format!("echo {}", host_query::command_line::quote(&word.replace(['\r', '\n'], "")));
         let mut draft = record(&log(vec![(2, line("client", &command), Some(2))]));
         draft.title.clone_from(&texts[0]);
         let step = &mut draft.steps[0];

@@ -1,20 +1,23 @@
 //! `etcd-lab drills`: checks the drills, or runs them at a prompt.
 
 mod check;
-mod coverage;
 mod practise;
 
 use std::path::Path;
 
-use anyhow::{Context, Result, anyhow, bail};
-use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint};
+use anyhow::{Context, Error, Result, anyhow, bail};
 use drills::Pattern;
-use etcdctl::outline::Api;
+use prover::drills::coverage::Coverage;
 
-use crate::args;
+use crate::args::OptionKind;
 use crate::lessons::{describe_problem, describe_unread};
 use crate::output::{errln, outln};
-pub(crate) use check::{Fault, find_faults};
+use clap::ValueHint;
+
+pub(crate) const EXAMPLES: &str = "\
+Examples:
+  etcd-lab drills try put-value
+  etcd-lab drills check";
 
 const CHECK_EXAMPLES: &str = "\
 Examples:
@@ -32,70 +35,57 @@ const COVERAGE_EXAMPLES: &str = "\
 Examples:
   etcd-lab drills coverage";
 
-pub(crate) fn command() -> Command {
-    let ids = Arg::new("ids").value_name("ID").action(ArgAction::Append);
-    let flag = |name: &'static str, help: &'static str| {
-        Arg::new(name).long(name).action(ArgAction::SetTrue).help(help)
-    };
-    let lessons =
-        args::option("lessons", "DIR", "Use the drills in DIR/drills instead of the built-in ones")
-            .value_hint(ValueHint::DirPath);
-
-    let check = args::command("check", "Check that solutions pass and wrong answers fail")
-        .arg(ids.clone().help("Drills to check [default: all]"))
-        .arg(args::profile_option("Check only this etcd release [default: 3.4 to 3.7]"))
-        .arg(args::number_option("seed", "Check only this seed [default: 1 to 3]"))
-        .arg(flag("feedback", "Print the feedback that each wrong answer and change gets"))
-        .arg(flag("quick", "Leave out the mutations of the solutions"))
-        .arg(lessons.clone())
-        .after_help(CHECK_EXAMPLES);
-    let practise = args::command("try", "Do one drill or a set at a prompt, or list the drills")
-        .arg(ids.help("The drill to do; without exactly one, the drills are listed"))
-        .arg(flag("set", "Do five drills, and end with a summary").conflicts_with("ids"))
-        .arg(
-            args::profile_option("etcd release, if the drill works in it")
-                .default_value(frame::DEFAULT_PROFILE),
-        )
-        .arg(
-            args::number_option("seed", "Selects the keys and values in the task")
-                .default_value("1"),
-        )
-        .arg(lessons.clone())
-        .after_help(TRY_EXAMPLES);
-    let coverage = args::command("coverage", "List the subcommands and flags that no drill uses")
-        .arg(lessons)
-        .after_help(COVERAGE_EXAMPLES);
-
-    args::command("drills", "Check the practice drills, or do one")
-        .subcommand_required(true)
-        .subcommands([check, practise, coverage])
-        .after_help("Examples:\n  etcd-lab drills try put-value\n  etcd-lab drills check")
+#[derive(clap::Subcommand)]
+pub(crate) enum Command {
+    /// Check that solutions pass and wrong answers fail
+    #[command(after_help = CHECK_EXAMPLES)]
+    Check(check::Args),
+    /// Do one drill or a set at a prompt, or list the drills
+    #[command(after_help = TRY_EXAMPLES)]
+    Try(TryArgs),
+    /// List the subcommands and flags that no drill uses
+    #[command(after_help = COVERAGE_EXAMPLES)]
+    Coverage(Source),
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let (name, matches) = matches.subcommand().expect("clap requires a subcommand");
-    let all = load_patterns(args::optional_text(matches, "lessons"))?;
-    if name == "coverage" {
-        return coverage::run(&Vec::from_iter(&all));
-    }
+#[derive(clap::Args)]
+pub(crate) struct TryArgs {
+    /// The drill to do; without exactly one, the drills are listed
+    #[arg(value_name = "ID")]
+    ids: Vec<String>,
+    /// Do five drills, and end with a summary
+    #[arg(long, conflicts_with = "ids")]
+    set: bool,
+    /// etcd release, if the drill works in it
+    #[arg(long, profile(), default_value = session_input::DEFAULT_PROFILE)]
+    profile: String,
+    /// Selects the keys and values in the task
+    #[arg(long, number(), default_value_t = 1)]
+    seed: u64,
+    #[command(flatten)]
+    source: Source,
+}
 
-    let ids = args::values(matches, "ids");
-    let find = |id: &String| {
-        let found = all.iter().find(|pattern| pattern.id == *id);
-        found.with_context(|| {
-            format!("unknown drill '{id}'; 'etcd-lab drills try' lists the drills")
-        })
-    };
-    let named = ids.iter().map(find).collect::<Result<Vec<_>>>()?;
-    if name == "check" {
-        return check::run(matches, &if named.is_empty() { Vec::from_iter(&all) } else { named });
-    }
+#[derive(clap::Args)]
+pub(crate) struct Source {
+    /// Use the drills in DIR/drills instead of the built-in ones
+    #[arg(long, value_name = "DIR", value_hint = ValueHint::DirPath)]
+    lessons: Option<String>,
+}
 
-    let seed = args::required_value(matches, "seed");
-    let release: String = args::required_value(matches, "profile");
-    match named[..] {
-        _ if matches.get_flag("set") => practise::run_set(&all, seed, &release),
-        [pattern] => practise::run_one(pattern, seed, &release),
+pub(crate) fn run(command: &Command) -> Result<u8> {
+    match command {
+        Command::Check(args) => check::run(args),
+        Command::Try(args) => try_drills(args),
+        Command::Coverage(source) => print_coverage(&load_patterns(source)?),
+    }
+}
+
+fn try_drills(TryArgs { ids, set, profile, seed, source }: &TryArgs) -> Result<u8> {
+    let all = load_patterns(source)?;
+    match find_patterns(&all, ids)?[..] {
+        _ if *set => practise::run_set(&all, *seed, profile),
+        [pattern] => practise::run_one(pattern, *seed, profile),
         _ => {
             for Pattern { id, topic, title, .. } in &all {
                 outln!("{id:<24} {:<28} {title}", topic.as_str())?;
@@ -105,8 +95,37 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
     }
 }
 
-fn load_patterns(dir: Option<&str>) -> Result<Vec<Pattern>> {
-    let Some(dir) = dir else { return Ok(lab::built_in_drills().to_vec()) };
+fn print_coverage(patterns: &[Pattern]) -> Result<u8> {
+    let Coverage { all, covered, false_claims } =
+        Coverage::measure(patterns).map_err(Error::msg)?;
+    for (id, name) in &false_claims {
+        outln!("FAILED  {id}: its solution does not run {name}")?;
+    }
+    for name in all.difference(&covered) {
+        outln!("no drill: {name}")?;
+    }
+
+    let count = |is_flag: bool| {
+        let of_kind = all.iter().filter(|it| it.contains(' ') && it.contains(" --") == is_flag);
+        let used = of_kind.clone().filter(|it| covered.contains(*it));
+        format!("{} of {}", used.count(), of_kind.count())
+    };
+    outln!("The drills use {} subcommands and {} flags", count(false), count(true))?;
+    Ok(u8::from(!false_claims.is_empty()))
+}
+
+fn find_patterns<'p>(all: &'p [Pattern], ids: &[String]) -> Result<Vec<&'p Pattern>> {
+    let find = |id: &String| {
+        let found = all.iter().find(|pattern| pattern.id == *id);
+        found.with_context(|| {
+            format!("unknown drill '{id}'; 'etcd-lab drills try' lists the drills")
+        })
+    };
+    ids.iter().map(find).collect()
+}
+
+fn load_patterns(source: &Source) -> Result<Vec<Pattern>> {
+    let Some(dir) = &source.lessons else { return Ok(prover::drills::built_in_drills().to_vec()) };
     let sources = publish::read(Path::new(dir))?;
     let mut unread = sources.unread.clone();
     unread.retain(|it| it.file.contains("drills/"));
@@ -126,9 +145,4 @@ fn load_patterns(dir: Option<&str>) -> Result<Vec<Pattern>> {
             bail!(Vec::from_iter(lines).join("\n"))
         }
     }
-}
-
-/// The API that the drill's console has selected.
-fn api_of(pattern: &Pattern) -> Api {
-    if pattern.api == drills::Api::V2 { Api::V2 } else { Api::V3 }
 }

@@ -6,8 +6,9 @@ use std::rc::Rc;
 
 use anyhow::{Error, Result};
 use drills::Pattern;
-use frame::{DrillOutcome, DrillPreferences, DrillQuery, DrillResult};
-use lab::{InProcess, begin_drill};
+use host_query::{DrillOutcome, DrillPreferences, DrillQuery, DrillResult};
+use lab::InProcess;
+use prover::drills::begin_drill;
 
 use crate::output::outln;
 use crate::sh::{self, Input, LineSource};

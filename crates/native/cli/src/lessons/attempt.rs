@@ -2,14 +2,14 @@
 //! state of the goals. It lets an author explore a step without a browser.
 
 use anyhow::{Context, Error, Result, bail};
-use clap::{Arg, ArgMatches, Command, ValueHint};
-use frame::GoalView;
+use host_query::GoalView;
 
-use super::verify::try_step;
-use crate::args;
+use crate::args::OptionKind;
 use crate::output::outln;
+use clap::ValueHint;
+use prover::lessons::try_step;
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 The script is read from standard input and entered line by line. The goals then have the step's
 settle_s virtual seconds to become true. The exit status is 0 if the step is passed.
 
@@ -17,38 +17,37 @@ Examples:
   echo 'etcdctl put name Alice' | etcd-lab lessons try v1 --step put
   etcd-lab lessons try incidents/quota --seed 3 < investigate.sh";
 
-pub(super) fn command() -> Command {
-    let dir = Arg::new("dir").value_name("DIR").value_hint(ValueHint::DirPath);
-    args::command("try", "Run a script in one step and show the goals")
-        .arg(
-            Arg::new("id")
-                .value_name("ID")
-                .required(true)
-                .help("A lesson, or a directory such as incidents/quota"),
-        )
-        .arg(dir.default_value("lessons").help("Directory that contains index.toml"))
-        .arg(args::option("step", "ID", "The step [default: the first]"))
-        .arg(args::number_option("seed", "Seed of an incident or an exam task").default_value("1"))
-        .after_help(EXAMPLES)
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// A lesson, or a directory such as incidents/quota
+    id: String,
+    /// Directory that contains index.toml
+    #[arg(default_value = "lessons", value_hint = ValueHint::DirPath)]
+    dir: String,
+    /// The step [default: the first]
+    #[arg(long, value_name = "ID")]
+    step: Option<String>,
+    /// Seed of an incident or an exam task
+    #[arg(long, number(), default_value_t = 1)]
+    seed: u64,
 }
 
-pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
-    let id: String = args::required_value(matches, "id");
-    let dir: String = args::required_value(matches, "dir");
-    let sources = super::read_sources(&dir)?.0;
+pub(crate) fn run(args: &Args) -> Result<u8> {
+    let Args { id, dir, .. } = args;
+    let sources = super::read_sources(dir)?.0;
     let course = publish::compile(&sources);
-    let lesson = course.lessons.iter().find(|it| super::is_within(&it.manifest, &id));
-    let scenario = course.scenarios.iter().find(|scenario| scenario.dir == id).and_then(|it| {
+    let lesson = course.lessons.iter().find(|it| super::is_within(&it.manifest, id));
+    let scenario = course.scenarios.iter().find(|scenario| scenario.dir == *id).and_then(|it| {
         let count = u8::try_from(it.variants.len()).ok()?;
-        it.variants.get(practice::select_variant(args::required_value(matches, "seed"), 0, count))
+        it.variants.get(practice::select_variant(args.seed, 0, count))
     });
     let Some((compiled, text)) = lesson.or(scenario).and_then(|it| Some((it, it.lessons.first()?)))
     else {
-        let problem = course.problems.iter().find(|problem| super::is_within(&problem.file, &id));
+        let problem = course.problems.iter().find(|problem| super::is_within(&problem.file, id));
         let unknown = || format!("{dir} has no lesson '{id}'");
-        bail!(problem.map_or_else(unknown, |it| super::describe_problem(&dir, &sources, it)));
+        bail!(problem.map_or_else(unknown, |it| super::describe_problem(dir, &sources, it)));
     };
-    let at = args::optional_text(matches, "step").map_or(Ok(0), |name| {
+    let at = args.step.as_deref().map_or(Ok(0), |name| {
         let at = text.steps.iter().position(|step| step.id == name);
         at.with_context(|| format!("lesson {id} has no step '{name}'"))
     })?;

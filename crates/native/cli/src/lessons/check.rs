@@ -8,13 +8,14 @@ use anyhow::{Error, Result, bail};
 use lab::{Lab, SessionOptions};
 use lesson::{CompiledLesson, Course, Problem, Sources};
 use primitives::plural;
+use prover::drills::check::{Fault, find_faults};
+use prover::lessons::{Report, verify_lesson};
+use prover::{Depth, puzzles};
 
 use super::links::{self, Target};
-use super::verify::{Depth, Report, verify_lesson};
 use super::{describe_problem, describe_warning, is_within, print_unread, read_sources};
 use crate::output::{Progress, count, errln, outln};
 use crate::page::OwnLessons;
-use crate::{drills, puzzles, scenes};
 
 /// The parts of a course that are run, and how thoroughly.
 pub(super) struct Scope<'s> {
@@ -231,7 +232,7 @@ impl<'c> Checker<'c> {
 
     fn run_scenes(&mut self, course: &Course, progress: &Progress) -> Result<()> {
         for scene in &course.scenes {
-            let frame::Scene { name, options, .. } = &scene.scene;
+            let lesson_data::Scene { name, options, .. } = &scene.scene;
             progress.advance();
             if self.is_skipped(&format!("scenes/{name}")) {
                 continue;
@@ -242,7 +243,9 @@ impl<'c> Checker<'c> {
             };
             progress.set_message(format_args!("scene {name}"));
             self.others += 1;
-            match scenes::check_each_command(scene).and_then(|()| scenes::check(scene)) {
+            match prover::scenes::check_each_command(scene)
+                .and_then(|()| prover::scenes::check(scene))
+            {
                 Ok(seconds) => self.print(&format!(
                     "scene {name}: etcd {}, {size}, {} {} after {seconds} virtual s",
                     options.profile,
@@ -286,11 +289,11 @@ impl<'c> Checker<'c> {
             }
             progress.set_message(format_args!("drill {id}"));
             self.drills += 1;
-            let faults = drills::find_faults(pattern, self.scope.depth);
+            let faults = find_faults(pattern, self.scope.depth);
             if faults.iter().all(|it| it.is_editorial) {
                 self.print(&format!("drill {id}: its solution passes"))?;
             }
-            for drills::Fault { text, is_editorial, run } in faults {
+            for Fault { text, is_editorial, run } in faults {
                 let (file, line) = sources.locate_drill(id).unwrap_or_default();
                 let text = format!("drill {id}{run}: {text}");
                 let problem = Problem { file: file.into(), line, text };

@@ -5,99 +5,96 @@ mod check;
 mod links;
 mod mistakes;
 mod starter;
-mod verify;
 
 use std::ops::RangeInclusive;
 use std::path::Path;
 
 use anyhow::{Context, Result};
-use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint};
 use lesson::{Problem, Sources, Unread};
 
 use crate::output::{count, outln};
-use crate::{args, scenes};
+use crate::scenes;
 pub(crate) use check::check_for_export;
 use check::{Scope, check_course};
-pub(crate) use verify::Depth;
+use clap::ValueHint;
+use prover::Depth;
 
 const BUILT_IN_INDEX: &str = include_str!("../../../../../lessons/index.toml");
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 Examples:
   etcd-lab lessons new my-lessons
   etcd-lab lessons check my-lessons
   etcd-lab lessons check --lesson v1 --step put
   etcd-lab lessons check --lesson incidents/quota --seeds 2-3";
 
-pub(crate) fn command() -> Command {
-    let dir = Arg::new("dir").value_name("DIR").value_hint(ValueHint::DirPath);
-    let check =
-        args::command("check", "Validate a course, and run its lessons, drills, scenes and puzzles")
-            .arg(dir.default_value("lessons").help("Lessons directory, one lesson, or a zip file"))
-            .arg(
-                Arg::new("strict")
-                    .long("strict")
-                    .action(ArgAction::SetTrue)
-                    .help("Also fail on warnings, which name the standards of the built-in course, and on stray files"),
-            )
-            .arg(args::option(
-                "lesson",
-                "ID",
-                "Check only this lesson, or a directory such as exams/cka or drills",
-            ))
-            .arg(args::option("seeds", "FROM-TO", "Seeds of incidents and exams [default: one for each variant]"))
-            .arg(
-                args::option("quick", "", "Run only the solutions, not the other ways")
-                    .value_name(None)
-                    .action(ArgAction::SetTrue),
-            )
-            .arg(
-                args::option("mutations", "", "Run mutations of the etcdctl solutions instead of the other ways")
-                    .value_name(None)
-                    .conflicts_with("quick")
-                    .action(ArgAction::SetTrue),
-            )
-            .arg(args::option("step", "ID", "Check only this step; use it with --lesson"))
-            .arg(args::option(
-                "skip",
-                "IDS",
-                "Validate these lessons without running them, as in k1,k2,drills",
-            ))
-            .after_help(EXAMPLES);
-    args::command("lessons", "Start and check lesson files")
-        .subcommand_required(true)
-        .subcommand(starter::command())
-        .subcommand(check)
-        .subcommand(attempt::command())
-        .subcommand(mistakes::command())
-        .after_help(EXAMPLES)
+#[derive(clap::Subcommand)]
+pub(crate) enum Command {
+    /// Write a short lesson to start from
+    #[command(after_help = starter::EXAMPLES)]
+    New(starter::Args),
+    /// Validate a course, and run its lessons, drills, scenes and puzzles
+    #[command(after_help = EXAMPLES)]
+    Check(CheckArgs),
+    /// Run a script in one step and show the goals
+    #[command(after_help = attempt::EXAMPLES)]
+    Try(attempt::Args),
+    /// Make mistakes in the solutions, and grade the answers of 'lab why'
+    #[command(after_help = mistakes::EXAMPLES)]
+    Mistakes(mistakes::Args),
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    match matches.subcommand() {
-        Some(("check", matches)) => check(matches),
-        Some(("new", matches)) => starter::run(matches),
-        Some(("try", matches)) => attempt::run(matches),
-        Some(("mistakes", matches)) => mistakes::run(matches),
-        _ => unreachable!("clap requires a subcommand"),
+#[derive(clap::Args)]
+pub(crate) struct CheckArgs {
+    /// Lessons directory, one lesson, or a zip file
+    #[arg(default_value = "lessons", value_hint = ValueHint::DirPath)]
+    dir: String,
+    /// Also fail on warnings, which name the standards of the built-in course, and on stray files
+    #[arg(long)]
+    strict: bool,
+    /// Check only this lesson, or a directory such as exams/cka or drills
+    #[arg(long, value_name = "ID")]
+    lesson: Option<String>,
+    /// Seeds of incidents and exams [default: one for each variant]
+    #[arg(long, value_name = "FROM-TO")]
+    seeds: Option<String>,
+    /// Run only the solutions, not the other ways
+    #[arg(long)]
+    quick: bool,
+    /// Run mutations of the etcdctl solutions instead of the other ways
+    #[arg(long, conflicts_with = "quick")]
+    mutations: bool,
+    /// Check only this step; use it with --lesson
+    #[arg(long, value_name = "ID")]
+    step: Option<String>,
+    /// Validate these lessons without running them, as in k1,k2,drills
+    #[arg(long, value_name = "IDS")]
+    skip: Option<String>,
+}
+
+pub(crate) fn run(command: &Command) -> Result<u8> {
+    match command {
+        Command::New(args) => starter::run(args),
+        Command::Check(args) => check(args),
+        Command::Try(args) => attempt::run(args),
+        Command::Mistakes(args) => mistakes::run(args),
     }
 }
 
-fn check(matches: &ArgMatches) -> Result<u8> {
-    let dir: String = args::required_value(matches, "dir");
-    let seeds = args::optional_text(matches, "seeds").map(parse_seeds).transpose()?;
+fn check(args: &CheckArgs) -> Result<u8> {
+    let seeds = args.seeds.as_deref().map(parse_seeds).transpose()?;
     let scope = Scope {
-        only: args::optional_text(matches, "lesson"),
-        step: args::optional_text(matches, "step"),
-        skipped: args::optional_text(matches, "skip").unwrap_or_default(),
+        only: args.lesson.as_deref(),
+        step: args.step.as_deref(),
+        skipped: args.skip.as_deref().unwrap_or_default(),
         seeds: seeds.unwrap_or(1..=u64::MAX),
-        depth: match (matches.get_flag("quick"), matches.get_flag("mutations")) {
+        depth: match (args.quick, args.mutations) {
             (true, _) => Depth::SolutionOnly,
             (_, true) => Depth::Mutations,
             _ => Depth::AllWays,
         },
     };
-    let has_passed = check_course(dir.trim_end_matches('/'), scope, matches.get_flag("strict"))?;
+    let has_passed = check_course(args.dir.trim_end_matches('/'), scope, args.strict)?;
     Ok(u8::from(!has_passed))
 }
 
@@ -150,7 +147,8 @@ fn parse_seeds(text: &str) -> Result<RangeInclusive<u64>> {
 pub(crate) fn read_sources(dir: &str) -> Result<(Sources, Vec<&'static str>)> {
     let mut sources = publish::read(Path::new(dir))?;
     sources.external_lessons = lesson::listed_lessons(BUILT_IN_INDEX);
-    sources.external_drills = lab::built_in_drills().iter().map(|it| it.id.clone()).collect();
+    sources.external_drills =
+        prover::drills::built_in_drills().iter().map(|it| it.id.clone()).collect();
     let mut added = Vec::new();
     for (path, text) in scenes::BUILT_IN {
         if !sources.has_text(path) {

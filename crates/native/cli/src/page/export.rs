@@ -9,18 +9,17 @@ use std::io::ErrorKind;
 use std::path::{Component, Path};
 
 use anyhow::{Context, Result, anyhow, bail};
-use clap::{Arg, ArgMatches, Command, ValueHint};
 
-use super::{INDEX, OwnLessons, Page, SERVICE_WORKER};
-use crate::args;
+use super::{INDEX, Page, PageArgs, SERVICE_WORKER};
 use crate::lessons::check_for_export;
 use crate::output::{errln, outln};
+use clap::ValueHint;
 
 const FILE_LIST: &str = "etcd-lab-export.txt";
 const FILE_LIST_HEADER: &str = "# Written by `etcd-lab export`, which replaces these files:\n";
 const LICENCE: &str = include_str!("../../../../../LICENSE");
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 OUT must be new, empty or an earlier export. Copy it to any static host, under any path.
 Your own lessons are run first. If one of their solutions fails, nothing is written.
 
@@ -29,25 +28,26 @@ Examples:
   etcd-lab export site --lessons my-lessons
   etcd-lab export site --add-lessons my-lessons";
 
-pub(crate) fn command() -> Command {
-    let out = Arg::new("out").value_name("OUT").value_hint(ValueHint::DirPath);
-    // It names the only view that the page has.
-    let view = Arg::new("view").long("view").value_parser(["simple"]).hide(true);
-    args::command("export", "Write the lab's page as a static site")
-        .arg(out.required(true).help("Directory to write"))
-        .arg(view)
-        .args(super::options())
-        .after_help(EXAMPLES)
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Directory to write
+    #[arg(value_hint = ValueHint::DirPath)]
+    out: String,
+    /// It names the only view that the page has.
+    #[arg(long = "view", value_parser = ["simple"], hide = true)]
+    _view: Option<String>,
+    #[command(flatten)]
+    page: PageArgs,
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let out: String = args::required_value(matches, "out");
+pub(crate) fn run(args: &Args) -> Result<u8> {
+    let out = &args.out;
     if out.is_empty() {
         bail!("OUT must name a directory");
     }
     let earlier = previous_export_files(Path::new(&out))?;
-    let mut page = Page::from_args(matches)?;
-    if let Some(own) = OwnLessons::from_args(matches) {
+    let mut page = args.page.page()?;
+    if let Some(own) = args.page.own_lessons() {
         let (changed, problems) = page.with_lessons(own)?;
         for problem in &problems {
             errln!("{problem}");

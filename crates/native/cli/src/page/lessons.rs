@@ -4,14 +4,12 @@
 //! need new names, and so does every file that refers to them, up to `index.html`.
 
 use anyhow::{Context, Error, Result};
-use clap::ArgMatches;
 use lesson::BundleFile;
 use publish::Indexes;
 use serde_json::Value;
 use site::names::{hashed_name, is_hashed_name};
 
 use super::{Page, SERVICE_WORKER};
-use crate::args;
 use crate::lessons::{describe_problem, describe_unread, describe_warning};
 use crate::output::errln;
 
@@ -24,14 +22,6 @@ const BUILD_PREFIX: &str = "const BUILD = ";
 pub(crate) struct OwnLessons<'a> {
     pub(crate) dir: &'a str,
     pub(crate) keeps_built_in: bool,
-}
-
-impl OwnLessons<'_> {
-    pub(crate) fn from_args(matches: &ArgMatches) -> Option<OwnLessons<'_>> {
-        let added = args::optional_text(matches, "add-lessons");
-        let dir = added.or(args::optional_text(matches, "lessons"))?;
-        Some(OwnLessons { dir, keeps_built_in: added.is_some() })
-    }
 }
 
 /// The name before hashing.

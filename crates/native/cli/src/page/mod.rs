@@ -11,11 +11,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context, Result, bail};
-use clap::{Arg, ArgMatches, ValueHint};
+use clap::ValueHint;
 use flate2::read::GzDecoder;
 use site::{FileLookup, Pages};
 
-use crate::args;
 pub(crate) use lessons::OwnLessons;
 
 /// The page. Empty if the program was built in a checkout (see `build.rs`).
@@ -39,22 +38,34 @@ pub(crate) fn is_embedded() -> bool {
     !PACKED.is_empty()
 }
 
-/// `--lessons`, `--add-lessons` and `--page`.
-pub(crate) fn options() -> [Arg; 3] {
-    [
-        args::option("lessons", "DIR", "Use the lessons in DIR in place of the built-in ones"),
-        args::option("add-lessons", "DIR", "Add the lessons in DIR to the built-in ones")
-            .conflicts_with("lessons"),
-        args::option("page", "DIR", "Use the built page in DIR in place of the embedded one"),
-    ]
-    .map(|option| option.value_hint(ValueHint::DirPath))
+#[derive(clap::Args)]
+pub(crate) struct PageArgs {
+    /// Use the lessons in DIR in place of the built-in ones
+    #[arg(long, value_name = "DIR", value_hint = ValueHint::DirPath)]
+    lessons: Option<String>,
+    /// Add the lessons in DIR to the built-in ones
+    #[arg(long, value_name = "DIR", value_hint = ValueHint::DirPath, conflicts_with = "lessons")]
+    add_lessons: Option<String>,
+    /// Use the built page in DIR in place of the embedded one
+    #[arg(long, value_name = "DIR", value_hint = ValueHint::DirPath)]
+    page: Option<String>,
+}
+
+impl PageArgs {
+    pub(crate) fn page(&self) -> Result<Page> {
+        Page::load(self.page.as_deref())
+    }
+
+    pub(crate) fn own_lessons(&self) -> Option<OwnLessons<'_>> {
+        let dir = self.add_lessons.as_ref().or(self.lessons.as_ref())?;
+        Some(OwnLessons { dir, keeps_built_in: self.add_lessons.is_some() })
+    }
 }
 
 impl Page {
-    /// The page that `--page` names, or else the embedded one.
-    pub(crate) fn from_args(matches: &ArgMatches) -> Result<Page> {
-        args::optional_text(matches, "page")
-            .map_or_else(Page::embedded, |dir| Page::read(Path::new(dir)))
+    /// The page in `dir`, or else the embedded one.
+    pub(crate) fn load(dir: Option<&str>) -> Result<Page> {
+        dir.map_or_else(Page::embedded, |dir| Page::read(Path::new(dir)))
     }
 
     pub(crate) fn embedded() -> Result<Page> {

@@ -2,24 +2,24 @@
 //!
 //! A file is reported after its last block, because a watch may get its output from later blocks.
 
-mod driver;
 mod report;
 
 use std::time::Duration;
 
 use anyhow::{Error, Result, bail};
-use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint};
-use frame::MachineOptions;
 use lab::Micros;
 use runbook::{
     Block, Comparison, Input, Machine, Options, ParsedBlock, Runner, Skip, Step, classify,
     find_blocks, find_separate_sample, parse,
 };
+use session_input::MachineOptions;
 
+use crate::args::{OptionKind, SESSION_ARGS, SessionArgs};
 use crate::output::{Progress, outln};
-use crate::session::{SECOND_US, Session};
-use crate::{args, scenes};
-use driver::{Driver, Records};
+use crate::scenes;
+use clap::{ArgAction, ValueHint};
+use prover::runbooks::{Driver, Records};
+use prover::session::{SECOND_US, Session};
 use report::Report;
 
 const SETUP_BLOCK: u32 = 0;
@@ -29,7 +29,7 @@ const SERVER_START_US: Micros = 8 * SECOND_US;
 /// How long streams may take after the last block to print their samples.
 const STREAM_TIMEOUT_US: Micros = 60 * SECOND_US;
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 Each file gets a new cluster. The exit status is 1 if a command fails, if its sample output
 contradicts the run, if a reader could not copy a line, or if a file has no runnable block.
 
@@ -38,40 +38,50 @@ Examples:
   etcd-lab runbook --profile 3.7 runbooks/*.md
   etcd-lab runbook --env KEY=name --setup 'etcdctl put name Alice' read.md";
 
-pub(crate) fn command() -> Command {
-    let flag = |name, help| Arg::new(name).long(name).action(ArgAction::SetTrue).help(help);
-    let variable = |text: &str| match text.split_once('=') {
-        Some((name, value)) => Ok(format!("{name}='{}'", value.replace('\'', r"'\''"))),
-        None => Err("expected NAME=VALUE"),
-    };
-    args::command("runbook", "Run the command blocks of Markdown files")
-        .args([
-            Arg::new("files")
-                .value_name("FILE.md")
-                .required(true)
-                .num_args(1..)
-                .value_hint(ValueHint::FilePath)
-                .help("Markdown files"),
-            flag("check", "Has no effect: sample output is always compared").hide(true),
-            flag("verbose", "Print how each line was read, and every command's output").short('v'),
-            flag("strict", "Also fail on warnings, such as prose among the commands"),
-            flag("allow-empty", "Let a file without a runnable block pass"),
-            args::option("setup", "SCRIPT", "Commands to run before the first block"),
-            args::option("env", "NAME=VALUE", "Preset a variable; repeatable")
-                .action(ArgAction::Append)
-                .value_parser(variable),
-            args::option("scene", "NAME|FILE.toml", "Start from a built-in scene or a scene file")
-                .conflicts_with_all(args::SESSION_ARGS),
-            args::option("machines", "IP,...", "Start with empty machines, not with a cluster")
-                .value_delimiter(',')
-                .conflicts_with_all(["scene", "members", "v2", "quota"]),
-            args::time_option("timeout", "Virtual time that a block may take")
-                .default_value("600s"),
-            args::time_option("real-timeout", "Real time that a block may take")
-                .default_value("20s"),
-        ])
-        .args(args::session_args())
-        .after_help(EXAMPLES)
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Markdown files
+    #[arg(value_name = "FILE.md", required = true, value_hint = ValueHint::FilePath)]
+    files: Vec<String>,
+    /// Has no effect: sample output is always compared
+    #[arg(long = "check", hide = true)]
+    _check: bool,
+    /// Print how each line was read, and every command's output
+    #[arg(long, short)]
+    verbose: bool,
+    /// Also fail on warnings, such as prose among the commands
+    #[arg(long)]
+    strict: bool,
+    /// Let a file without a runnable block pass
+    #[arg(long)]
+    allow_empty: bool,
+    /// Commands to run before the first block
+    #[arg(long, value_name = "SCRIPT")]
+    setup: Option<String>,
+    /// Preset a variable; repeatable
+    #[arg(long, value_name = "NAME=VALUE", value_parser = parse_variable)]
+    env: Vec<String>,
+    /// Start from a built-in scene or a scene file
+    #[arg(long, value_name = "NAME|FILE.toml", conflicts_with_all = SESSION_ARGS)]
+    scene: Option<String>,
+    /// Start with empty machines, not with a cluster
+    #[arg(long, value_name = "IP,...", value_delimiter = ',', action = ArgAction::Set)]
+    #[arg(conflicts_with_all = ["scene", "members", "v2", "quota"])]
+    machines: Vec<String>,
+    /// Virtual time that a block may take
+    #[arg(long = "timeout", time(), default_value = "600s")]
+    timeout_us: Micros,
+    /// Real time that a block may take
+    #[arg(long = "real-timeout", time(), default_value = "20s")]
+    real_timeout_us: Micros,
+    #[command(flatten)]
+    session: SessionArgs,
+}
+
+/// Returns an assignment for the shell.
+fn parse_variable(text: &str) -> Result<String, &'static str> {
+    let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE")?;
+    Ok(format!("{name}={}", host_query::command_line::quote(value)))
 }
 
 #[derive(Default)]
@@ -105,14 +115,14 @@ struct FileRun {
     comparison: Comparison,
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
+pub(crate) fn run(args: &Args) -> Result<u8> {
     let mut totals = Totals::default();
-    for file in args::values(matches, "files") {
+    for file in &args.files {
         let markdown = crate::input::read_text(Some(file.as_ref()))?;
         let blocks = find_blocks(&markdown);
-        let FileRun { plans, records, comparison } = run_blocks(matches, &markdown, &blocks)?;
+        let FileRun { plans, records, comparison } = run_blocks(args, &markdown, &blocks)?;
         for ((block, plan), id) in blocks.iter().zip(&plans).zip(1..) {
-            let report = Report { matches, file: &file, block, comparison: &comparison };
+            let report = Report { args, file, block, comparison: &comparison };
             *match plan {
                 Plan::Run(parsed) if report.print_run(parsed, &records[&id])? => &mut totals.run,
                 Plan::Skip(reason) if report.print_skipped(reason)? => &mut totals.skipped,
@@ -127,7 +137,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
             .iter()
             .zip(&plans)
             .any(|(it, plan)| it.is_excluded || plan.commands().is_some());
-        if is_empty && !matches.get_flag("allow-empty") {
+        if is_empty && !args.allow_empty {
             totals.empty_files += 1;
             outln!("failed  {file}: no runnable block was found; --allow-empty accepts that")?;
         }
@@ -165,37 +175,37 @@ fn plan_blocks(markdown: &str, blocks: &[Block], driver: &Driver) -> Vec<Plan> {
     plans
 }
 
-fn start_session(matches: &ArgMatches) -> Result<Driver> {
-    let scene = args::optional_text(matches, "scene");
+fn start_session(args: &Args) -> Result<Driver> {
+    let scene = args.scene.as_deref();
     let mut options = Options {
         has_scene: scene.is_some(),
         endpoints: Vec::new(),
-        servers: args::values(matches, "machines"),
-        env: args::values(matches, "env").join(" "),
-        setup: args::optional_text(matches, "setup").unwrap_or_default().into(),
+        servers: args.machines.clone(),
+        env: args.env.join(" "),
+        setup: args.setup.as_deref().unwrap_or_default().into(),
     };
     options.validate().map_err(Error::msg)?;
     let Session { cluster, .. } = match scene {
-        Some(name) => scenes::start(&scenes::load(name)?.scene, true)?,
+        Some(name) => prover::scenes::start(&scenes::load(name)?.scene, true)?,
         None => {
             let machine =
                 |Machine { name, address }| MachineOptions { name, address, has_etcd: true };
             let machines = options.machines().into_iter().map(machine).collect();
-            Session::boot(lab::SessionOptions { machines, ..args::session_options(matches) }, true)?
+            Session::boot(lab::SessionOptions { machines, ..args.session.options() }, true)?
         }
     };
     let members = cluster.lab().frame(&cluster.statuses(), 0).members;
     options.endpoints = members.into_iter().map(|member| member.client_endpoint).collect();
     let runner = Runner::new(options).map_err(Error::msg)?;
-    let real_timeout = Duration::from_micros(args::required_value(matches, "real-timeout"));
+    let real_timeout = Duration::from_micros(args.real_timeout_us);
     Ok(Driver::new(cluster, runner, real_timeout))
 }
 
-fn run_blocks(matches: &ArgMatches, markdown: &str, blocks: &[Block]) -> Result<FileRun> {
+fn run_blocks(args: &Args, markdown: &str, blocks: &[Block]) -> Result<FileRun> {
     let progress = Progress::spinner("Setting up");
-    let timeout_us: Micros = args::required_value(matches, "timeout");
+    let timeout_us = args.timeout_us;
 
-    let mut driver = start_session(matches)?;
+    let mut driver = start_session(args)?;
     let start = Input::Setup { block: SETUP_BLOCK };
     driver.run_block(SETUP_BLOCK, start, timeout_us.max(STREAM_TIMEOUT_US))?;
     let setup = &driver.records[&SETUP_BLOCK];
@@ -210,7 +220,7 @@ fn run_blocks(matches: &ArgMatches, markdown: &str, blocks: &[Block]) -> Result<
     driver.send(Input::Document { text: texts.flat_map(|it| [&it.text, "\n"]).collect() })?;
     let plans = plan_blocks(markdown, blocks, &driver);
     let mut comparison = Comparison::default();
-    comparison.learn(args::optional_text(matches, "setup").unwrap_or_default());
+    comparison.learn(args.setup.as_deref().unwrap_or_default());
     for step in plans.iter().filter_map(Plan::commands).flat_map(|it| &it.steps) {
         comparison.learn(&format!("{}\n{}", step.text, step.txn_input.concat().join("\n")));
     }

@@ -1,17 +1,16 @@
 //! Prints the result of one block.
 
 use anyhow::Result;
-use clap::ArgMatches;
 use runbook::{Block, Comparison, Line, Note, ParsedBlock, Reason, Role, shows_failure};
 
-use super::driver::{BlockRecord, Timeout};
 use crate::output::{count, out};
+use prover::runbooks::{BlockRecord, Timeout};
 
 /// Of a command's output, unless `--verbose` is given.
 const SHOWN_LINES_MAX: usize = 200;
 
 pub(super) struct Report<'r> {
-    pub(super) matches: &'r ArgMatches,
+    pub(super) args: &'r super::Args,
     pub(super) file: &'r str,
     pub(super) block: &'r Block,
     pub(super) comparison: &'r Comparison,
@@ -79,7 +78,7 @@ impl Report<'_> {
             let Some(warning) = line.warning else { continue };
             let label = if line.is_uncopyable { "cannot be copied" } else { "warning" };
             details += &self.remark(at, &format!("{label}: {}", warning.text()));
-            has_passed &= !line.is_uncopyable && !self.matches.get_flag("strict");
+            has_passed &= !line.is_uncopyable && !self.args.strict;
         }
         let title = parsed.steps.first().and_then(|step| step.text.lines().next());
         self.print(if has_passed { "run" } else { "failed" }, title.unwrap_or_default(), &details)?;
@@ -87,7 +86,7 @@ impl Report<'_> {
     }
 
     fn is_verbose(&self) -> bool {
-        self.matches.get_flag("verbose")
+        self.args.verbose
     }
 
     pub(super) fn print(&self, verdict: &str, title: &str, details: &str) -> Result<()> {

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Error, Result, anyhow, bail};
 
 use crate::output::errln;
-use crate::session::{CONSOLE, Session};
+use prover::session::{CONSOLE, Session};
 
 pub(super) struct Copies {
     /// The lab path and contents of each file to copy in.
@@ -59,7 +59,7 @@ impl Copies {
         for (path, bytes) in &self.inputs {
             let written = session.host.borrow_mut().write_file(&self.resolve_path(path), bytes);
             written
-                .map_err(Error::msg)
+                .map_err(|error| Error::msg(posix::limits::explain(error)))
                 .with_context(|| format!("--copy-in: cannot write {path} in the lab"))?;
         }
         Ok(())

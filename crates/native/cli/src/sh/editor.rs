@@ -1,8 +1,6 @@
 //! Opens a lab file in the user's own editor when a program in the lab runs `vi`, `nano` or
 //! `kubectl edit`.
 
-use std::fs::DirBuilder;
-use std::hash::{BuildHasher, RandomState};
 use std::path::Path;
 use std::process::Command;
 
@@ -11,19 +9,16 @@ use anyhow::{Context, Result, bail};
 /// Lets the user edit a temporary copy of `text`. Returns the new text, or None if the user did not
 /// save.
 pub(super) fn edit(lab_path: &str, text: &str) -> Result<Option<String>> {
-    // The directory is private and its name is random, because other users share its parent.
-    let random = RandomState::new().hash_one(std::process::id());
-    let dir = std::env::temp_dir().join(format!("etcd-lab-{random:016x}"));
-    #[cfg_attr(not(unix), expect(unused_mut))]
-    let mut builder = DirBuilder::new();
+    let mut builder = tempfile::Builder::new();
+    // Other users share the directory's parent.
     #[cfg(unix)]
-    std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
-    builder.create(&dir).with_context(|| format!("cannot create {}", dir.display()))?;
+    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
+    let dir =
+        builder.prefix("etcd-lab-").tempdir().context("cannot create a temporary directory")?;
+
     // The same file name gives the right syntax highlighting.
     let name = Path::new(lab_path).file_name().unwrap_or("file".as_ref());
-    let edited = edit_file(&dir.join(name), text);
-    let _ = std::fs::remove_dir_all(&dir);
-    edited
+    edit_file(&dir.path().join(name), text)
 }
 
 fn edit_file(file: &Path, text: &str) -> Result<Option<String>> {

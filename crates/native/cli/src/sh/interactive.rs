@@ -17,7 +17,7 @@ use super::keyboard::{Input, Keyboard, RawMode};
 use super::prompt::LineEditor;
 use super::{CommandSpinner, Downloads, editor, print_output};
 use crate::output::{self, errln, out, outln};
-use crate::session::{CONSOLE, SECOND_US, Session};
+use prover::session::{CONSOLE, SECOND_US, Session};
 
 /// How long after the last input a command runs as fast as possible, in virtual time.
 const FAST_US: Micros = 60 * SECOND_US;
@@ -89,7 +89,7 @@ impl LineSource {
         let line = std::io::stdin().lines().next().transpose();
         let is_reading = cluster.borrow().lab().prompt(CONSOLE).1.is_reading;
         Ok(match line.context("standard input")? {
-            Some(line) if line == frame::CTRL_C => Input::Interrupt,
+            Some(line) if line == lesson_data::CTRL_C => Input::Interrupt,
             Some(line) => Input::Line(line),
             None if is_reading || self.is_idle() => Input::EndOfFile,
             None => Input::Interrupt,

@@ -17,25 +17,26 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use anyhow::{Error, Result, anyhow, bail};
-use clap::{Arg, ArgAction, ArgMatches, Command, ValueHint, value_parser};
 use host::lang::{Continuation, ParsedInput, parse_partial};
 use lab::{InProcess, LabEvent, Micros};
 use posix::limits;
 
+use crate::args::{SESSION_ARGS, SessionArgs};
 use crate::output::{self, Progress, errln};
-use crate::session::{CONSOLE, SECOND_US, Session};
-use crate::{args, scenes};
+use crate::scenes;
+use clap::ValueHint;
 use copy::Copies;
 pub(crate) use download::Downloads;
 pub(crate) use interactive::LineSource;
 pub(crate) use keyboard::Input;
+use prover::session::{CONSOLE, SECOND_US, Session};
 
 /// A script is stopped after this much virtual time.
 const SCRIPT_TIMEOUT_US: Micros = limits::SCRIPT_HOURS.max as Micros * 3_600 * SECOND_US;
 /// Exit status of a script that was stopped, as with `timeout`.
 const STATUS_TIMEOUT: i32 = 124;
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 Without FILE or -c, the shell is interactive at a terminal and otherwise reads a script from
 standard input. The exit status is that of the last command.
 
@@ -46,47 +47,40 @@ Examples:
   etcd-lab sh --copy-in keys.txt:/tmp/keys.txt load.sh
   etcd-lab sh -c 'etcdctl snapshot save backup.db' --copy-out backup.db";
 
-pub(crate) fn command() -> Command {
-    let copy = |name, value_name, help| {
-        args::option(name, value_name, help)
-            .action(ArgAction::Append)
-            .value_hint(ValueHint::FilePath)
-    };
-    args::command("sh", "Run the lab's shell, interactively or with a script")
-        .args([
-            Arg::new("file")
-                .value_name("FILE")
-                .value_parser(value_parser!(PathBuf))
-                .help("Script to run; - is standard input"),
-            Arg::new("command")
-                .short('c')
-                .value_name("COMMAND")
-                .conflicts_with("file")
-                .help("Run this command and exit"),
-            args::option("scene", "NAME|FILE.toml", "Start from a built-in scene or a scene file")
-                .allow_hyphen_values(true)
-                .conflicts_with_all(args::SESSION_ARGS),
-        ])
-        .args(args::session_args())
-        .args([
-            copy("copy-in", "FILE[:LAB_PATH]", "Copy a file into the lab first; repeatable"),
-            copy("copy-out", "LAB_PATH[:FILE]", "Copy a file out of the lab at exit; repeatable"),
-            args::option("download-dir", "DIR", "Where 'lab download' saves files [default: .]")
-                .value_hint(ValueHint::DirPath),
-        ])
-        .after_help(EXAMPLES)
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Script to run; - is standard input
+    file: Option<PathBuf>,
+    /// Run this command and exit
+    #[arg(short, conflicts_with = "file")]
+    command: Option<String>,
+    /// Start from a built-in scene or a scene file
+    #[arg(long, value_name = "NAME|FILE.toml", allow_hyphen_values = true)]
+    #[arg(conflicts_with_all = SESSION_ARGS)]
+    scene: Option<String>,
+    #[command(flatten)]
+    session: SessionArgs,
+    /// Copy a file into the lab first; repeatable
+    #[arg(long, value_name = "FILE[:LAB_PATH]", value_hint = ValueHint::FilePath)]
+    copy_in: Vec<String>,
+    /// Copy a file out of the lab at exit; repeatable
+    #[arg(long, value_name = "LAB_PATH[:FILE]", value_hint = ValueHint::FilePath)]
+    copy_out: Vec<String>,
+    /// Where 'lab download' saves files [default: .]
+    #[arg(long, value_name = "DIR", value_hint = ValueHint::DirPath)]
+    download_dir: Option<String>,
 }
 
-pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
-    let file = matches.get_one::<PathBuf>("file").map(PathBuf::as_path);
-    let command = args::optional_text(matches, "command");
+pub(crate) fn run(args: &Args) -> Result<u8> {
+    let file = args.file.as_deref();
+    let command = args.command.as_deref();
     let terminal = file.is_none() && command.is_none() && std::io::stdin().is_terminal();
-    let mut copies =
-        Copies::new(&args::values(matches, "copy-in"), &args::values(matches, "copy-out"))?;
-    let mut downloads = Downloads::new(args::optional_text(matches, "download-dir"))?;
-    let session = match args::optional_text(matches, "scene") {
+    let mut copies = Copies::new(&args.copy_in, &args.copy_out)?;
+    let mut downloads = Downloads::new(args.download_dir.as_deref())?;
+
+    let session = match &args.scene {
         Some(name) => start_scene(name, terminal)?,
-        None => Session::start(args::session_options(matches), terminal)?,
+        None => Session::start(args.session.options(), terminal)?,
     };
     copies.copy_in(&session)?;
     let session = Rc::new(RefCell::new(session));
@@ -96,7 +90,7 @@ pub(crate) fn run(matches: &ArgMatches) -> Result<u8> {
         let script = command.map_or_else(|| read_script(file), |text| Ok(text.to_string()))?;
         // Treat the script as the terminal treats pasted text. Script files inside the lab keep
         // their carriage returns, and fail as they do in bash.
-        let script = frame::text::normalise(&script);
+        let script = primitives::text::normalise(&script);
         run_script(&mut session.borrow_mut(), &script, &mut downloads)?
     };
     // If the script failed, its status says more than the missing file does.
@@ -109,7 +103,7 @@ fn start_scene(name: &str, terminal: bool) -> Result<Session> {
     let progress = Progress::spinner("Setting up the scene");
     // The project's tests check the built-in scenes.
     if scenes::is_file(name) {
-        scenes::check(&scene).map_err(|problems| {
+        prover::scenes::check(&scene).map_err(|problems| {
             let lines = problems.iter().map(|it| format!("{name}:{}: {}", it.line, it.text));
             Error::msg(lines.collect::<Vec<_>>().join("\n"))
         })?;
@@ -117,7 +111,7 @@ fn start_scene(name: &str, terminal: bool) -> Result<Session> {
     let session = Session::boot(scene.scene.options.clone(), terminal)?;
     // Without a terminal, the start script has no keyboard either.
     let refusal = begin_script(&session);
-    let session = scenes::run_start_script(session, &scene.scene).map_err(|error| {
+    let session = prover::scenes::run_start_script(session, &scene.scene).map_err(|error| {
         refusal.take().map_or(error, |text| anyhow!("the start script of {name}: {text}"))
     })?;
     drop(progress);

@@ -1,13 +1,14 @@
 //! `expire`, `compact`, `snapshot` and `restore`.
 
 use bytes::Bytes;
-use frame::{KeyQuery, KeyReply, ProcessAction};
 use member::{PeerConfig, Restore};
 use proto::etcdserverpb::{
     CompactionRequest, LeaseRevokeRequest, RangeRequest, SnapshotRequest, SnapshotResponse,
 };
 use proto::{error, method};
 use raft_rules::Control;
+use session_input::ProcessAction;
+use store_report::{KeyQuery, KeyReply};
 
 use super::Output;
 use super::arguments::{Arguments, parse_number};

@@ -7,10 +7,11 @@
 use std::time::Duration;
 
 use cluster::{ALL_CLIENTS, Process};
-use frame::{Action, KeyQuery};
 use proto::etcdserverpb::RangeRequest;
 use proto::method::kv::RANGE;
 use serde_json::{Value, json};
+use session_input::Action;
+use store_report::KeyQuery;
 use tokio::time::{sleep, timeout};
 
 use super::Output;

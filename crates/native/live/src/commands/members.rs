@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use cluster::{Process, default_client_port};
-use frame::{Action, MEMBERS_MAX, ProcessAction};
 use member::{MemberConfig, MemberInfo, PeerConfig};
 use proto::etcdserverpb::{MemberAddRequest, MemberPromoteRequest, MemberRemoveRequest};
 use proto::method::cluster::{MEMBER_ADD, MEMBER_PROMOTE, MEMBER_REMOVE};
+use session_input::{Action, MEMBERS_MAX, ProcessAction};
 use tokio::time::{sleep, timeout};
 
 use super::Output;

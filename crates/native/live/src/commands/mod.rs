@@ -11,7 +11,7 @@ mod roles;
 mod traffic;
 
 use cluster::OwnerCommand;
-use frame::{Action, ProcessAction};
+use session_input::{Action, ProcessAction};
 
 use crate::driver::{Driver, Handle};
 use arguments::{Arguments, parse_timeout};
@@ -43,7 +43,7 @@ pub(crate) async fn run(driver: &Handle, command: OwnerCommand) -> Output {
 }
 
 async fn run_words(driver: &Handle, words: Vec<String>) -> Output {
-    let command = frame::board::Command::parse(&Vec::from_iter(words.iter().map(String::as_str)));
+    let command = board::Command::parse(&Vec::from_iter(words.iter().map(String::as_str)));
     // With a flag, `latency` is about real clients.
     if let Ok(command) = command.clone()
         && !words.iter().any(|it| it.starts_with("--"))
@@ -89,10 +89,10 @@ async fn run_words(driver: &Handle, words: Vec<String>) -> Output {
         "restore" => now(data::restore, arguments).await,
         "member" => members::change(driver, arguments).await,
         "timeout" | "drop" | "zone" if command.is_err() => return command.map(|_| String::new()),
-        verb if frame::MANUAL_VERBS.contains(&verb) => {
+        verb if session_input::MANUAL_VERBS.contains(&verb) => {
             return Err(format!("'{verb}' needs manual mode, but {TIME_CONTROL_ERROR}"));
         }
-        _ => return run_action(driver, frame::parse_lab_words(&words)?).await,
+        _ => return run_action(driver, session_input::parse_lab_words(&words)?).await,
     }?;
     driver.run(move |driver| driver.world_mut().log_command(&words.join(" "))).await;
     Ok(output)

@@ -29,12 +29,11 @@ fn main() -> Result<()> {
         }
         ["read", path] => measure_read(Path::new(path)),
         [] => CASES.into_iter().try_for_each(|(size_mb, value_bytes, keys)| {
-            let path =
-                std::env::temp_dir().join(format!("inspect-bench-{}.db", std::process::id()));
+            let dir = tempfile::tempdir()?;
+            let path = dir.path().join("snapshot.db");
             write_snapshot(&path, size_mb, value_bytes, keys)?;
             // A new process, so that the peak memory is the reader's alone.
             let status = Command::new(std::env::current_exe()?).arg("read").arg(&path).status();
-            fs::remove_file(&path)?;
             if status?.success() { Ok(()) } else { Err("the reader failed".into()) }
         }),
         _ => Err("usage: inspect-bench [write FILE MB VALUE_BYTES KEYS | read FILE]".into()),

@@ -225,8 +225,8 @@ mod tests {
         fn the_file_has_every_update_whenever_it_is_waited_for(
             steps in prop::collection::vec((0u8..8, any::<(u8, u8)>(), prop::collection::vec(any::<u8>(), 0..30)), 1..20),
         ) {
-            let dir = std::env::temp_dir().join(format!("backend-{}", transport::os::random_u64()));
-            fs::create_dir(&dir).expect("a temporary directory");
+            let temporary = tempfile::tempdir().expect("a temporary directory");
+    let dir = temporary.path().to_owned();
             let path = dir.join("db");
             let received = dir.join("received");
             let mut backend = Backend::start(path.clone(), None, DurableFs { syncs: false }, EventSender::channel().0);
@@ -251,7 +251,6 @@ mod tests {
             prop_assert_eq!(backend.finish(), Ok(()));
             prop_assert_eq!(fs::read(&path).expect("a database"), expected);
             prop_assert_eq!(fs::read_dir(&dir).expect("a directory").count(), 1);
-            fs::remove_dir_all(dir).expect("a removable directory");
         }
     }
 }

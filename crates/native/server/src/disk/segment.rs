@@ -63,32 +63,32 @@ mod tests {
     use std::fs;
 
     proptest! {
-        #![proptest_config(ProptestConfig::with_cases(32))]
+           #![proptest_config(ProptestConfig::with_cases(32))]
 
-        #[test]
-        fn the_file_is_the_log_followed_by_zeros(
-            steps in prop::collection::vec((0..5, 0..PREALLOCATED_BYTES * 2, 1u8..), 0..8),
-        ) {
-            let path = std::env::temp_dir().join(format!("segment-{}", transport::os::random_u64()));
-            let mut log = b"header".to_vec();
-            fs::write(&path, &log)?;
-            let mut segment = Segment::new(String::new(), File::options().write(true).open(&path)?)?;
-            for (kind, length, byte) in steps {
-                if kind == 0 {
-                    log.truncate(length);
-                    segment.truncate(log.len() as u64)?;
-                } else {
-                    segment.buffer = vec![byte; length / (kind * kind) as usize + 1];
-                    log.extend(&segment.buffer);
-                    segment.write()?;
-                }
-                let file = fs::read(&path)?;
-                prop_assert!(file.starts_with(&log));
-                prop_assert!(file[log.len()..] == vec![0; file.len() - log.len()]);
-            }
-            segment.trim()?;
-            prop_assert!(fs::read(&path)? == log);
-            fs::remove_file(path)?;
-        }
-    }
+           #[test]
+           fn the_file_is_the_log_followed_by_zeros(
+               steps in prop::collection::vec((0..5, 0..PREALLOCATED_BYTES * 2, 1u8..), 0..8),
+           ) {
+               let dir = tempfile::tempdir().expect("a temporary directory");
+    let path = dir.path().join("file");
+               let mut log = b"header".to_vec();
+               fs::write(&path, &log)?;
+               let mut segment = Segment::new(String::new(), File::options().write(true).open(&path)?)?;
+               for (kind, length, byte) in steps {
+                   if kind == 0 {
+                       log.truncate(length);
+                       segment.truncate(log.len() as u64)?;
+                   } else {
+                       segment.buffer = vec![byte; length / (kind * kind) as usize + 1];
+                       log.extend(&segment.buffer);
+                       segment.write()?;
+                   }
+                   let file = fs::read(&path)?;
+                   prop_assert!(file.starts_with(&log));
+                   prop_assert!(file[log.len()..] == vec![0; file.len() - log.len()]);
+               }
+               segment.trim()?;
+               prop_assert!(fs::read(&path)? == log);
+           }
+       }
 }

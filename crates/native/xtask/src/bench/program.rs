@@ -45,7 +45,10 @@ const COMMANDS: [(&str, &str); 23] = [
     ("drills try", r#""$LAB" drills try"#),
     ("drills coverage", r#""$LAB" drills coverage"#),
     ("lessons new", r#""$LAB" lessons new another"#),
-    ("lessons check", r#"for _ in $(seq $N); do "$LAB" lessons check "$LESSONS" --lesson d3; done"#),
+    (
+        "lessons check",
+        r#"for _ in $(seq $N); do "$LAB" lessons check "$LESSONS" --lesson d3; done"#,
+    ),
     ("lessons try", r#""$LAB" lessons try v1 "$LESSONS" --step put < puts.sh || true"#),
     ("lessons mistakes", r#""$LAB" lessons mistakes "$LESSONS" --lesson d3 --every $((50 / N))"#),
     ("explore", r#""$LAB" explore --schedules $((100 * N))"#),

@@ -108,7 +108,8 @@ mod tests {
     #[test]
     #[ignore = "needs curl, git, unzip"]
     fn a_broken_download_leaves_nothing_and_the_next_one_works() {
-        let dir = std::env::temp_dir().join(format!("etcd-lab-chrome-{}", std::process::id()));
+        let temporary = tempfile::tempdir().expect("a temporary directory");
+        let dir = temporary.path().to_owned();
         let cache = dir.join("cache");
         // The remains of an interrupted download.
         fs::create_dir_all(cache.join("partial/download.zip")).unwrap();
@@ -141,6 +142,5 @@ mod tests {
         fs::write(&archive, whole).unwrap();
         install(&cache, &url, None).unwrap();
         assert_eq!(milestone_of(&find(&cache).unwrap().program), Some(140));
-        fs::remove_dir_all(dir).unwrap();
     }
 }

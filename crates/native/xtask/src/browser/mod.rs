@@ -156,14 +156,13 @@ fn install() -> Result<Browser> {
 
 /// A missing library or sandbox would otherwise fail every test, after the long build.
 fn check_start(browser: Browser) -> Result<Browser> {
-    let profile = std::env::temp_dir().join(format!("etcd-lab-start-{}", std::process::id()));
+    let profile = tempfile::tempdir()?;
     let mut command = Command::new(&browser.program);
     command.args(["--headless", "--disable-gpu", "--no-first-run", "--use-mock-keychain"]);
     command.args(["--disable-background-networking", "--disable-component-update"]);
     command.args(is_root().then_some("--no-sandbox"));
-    command.arg(format!("--user-data-dir={}", profile.display()));
+    command.arg(format!("--user-data-dir={}", profile.path().display()));
     let output = command.args(["--dump-dom", "about:blank"]).output();
-    let _ = fs::remove_dir_all(profile);
     let failure = format!("{} does not start", browser.program.display());
     let output = output.context(failure.clone())?;
     let log = String::from_utf8_lossy(&output.stderr);

@@ -57,6 +57,7 @@ pub fn is_pure(path: &str) -> bool {
         "base/primitives/",
         "base/regex-backtrack/",
         "base/yaml-tree/",
+        "base/zip-files/",
         "etcd/",
         "sim/",
         "os/",

@@ -9,7 +9,7 @@ use super::Source;
 const SCRIPTS: [(&str, &str); 3] = [
     ("tests/procedures/", ".sh"),
     ("tests/conformance/kube/", ".trycmd"),
-    ("crates/native/cli/tests/kubernetes/", ".trycmd"),
+    ("tests/tests/kubernetes_transcripts/", ".trycmd"),
 ];
 
 const MALFORMED: &str = "expected `# source: recorded PROGRAM VERSION`, \

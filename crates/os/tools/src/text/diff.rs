@@ -1,15 +1,11 @@
-//! `diff [-u|-q|-s|-b] A B`, using the longest common subsequence of lines.
-//!
-//! Side-by-side output is left out. A difference that spans more than a few thousand lines is shown
-//! as one change.
+//! `diff [-u|-q|-s|-b] A B`. Side-by-side output is left out.
 
 use posix::{
     ByteString, NOT_FOUND, OptionError, Options, ParsedArgs, Process, ToolResult,
     coreutils_option_error, flag, format_date, optional_value, path, value,
 };
+use similar::{Algorithm, DiffTag, capture_diff_slices};
 
-/// Maximum number of cells in the comparison table.
-const CELLS_MAX: usize = 4_000_000;
 /// Lines around a change.
 const CONTEXT: usize = 3;
 
@@ -234,52 +230,21 @@ fn split_lines(text: &str) -> Vec<&str> {
 }
 
 /// The changes from `a` to `b`, in order.
-fn compute_changes<T: PartialEq>(a: &[T], b: &[T]) -> Vec<Change> {
-    let head = a.iter().zip(b).take_while(|(a, b)| a == b).count();
-    let tail =
-        a[head..].iter().rev().zip(b[head..].iter().rev()).take_while(|(a, b)| a == b).count();
-    let a_end = a.len() - tail;
-    let b_end = b.len() - tail;
-    let rows = a_end - head;
-    let columns = b_end - head;
-    if rows == 0 && columns == 0 {
-        return Vec::new();
-    }
-    let width = columns + 1;
-    if (rows + 1).saturating_mul(width) > CELLS_MAX {
-        return vec![Change { a: head..a_end, b: head..b_end }];
-    }
-    // Lengths of the longest common subsequence from each pair of lines on.
-    let mut best = vec![0u32; (rows + 1) * width];
-    for i in (0..rows).rev() {
-        for j in (0..columns).rev() {
-            best[i * width + j] = if a[head + i] == b[head + j] {
-                best[(i + 1) * width + j + 1] + 1
-            } else {
-                best[(i + 1) * width + j].max(best[i * width + j + 1])
-            };
+fn compute_changes(a: &[String], b: &[String]) -> Vec<Change> {
+    let mut changes = Vec::<Change>::new();
+    // An operation's position on the side that it does not touch is not reliable, so both are counted.
+    let mut a_end = 0;
+    let mut b_end = 0;
+    for operation in capture_diff_slices(Algorithm::Myers, a, b) {
+        let (tag, old, new) = operation.as_tag_tuple();
+        let change = Change { a: a_end..a_end + old.len(), b: b_end..b_end + new.len() };
+        a_end = change.a.end;
+        b_end = change.b.end;
+        if tag != DiffTag::Equal {
+            changes.push(change);
         }
     }
-    let mut i = 0;
-    let mut j = 0;
-    let mut found = Vec::new();
-    while i < rows || j < columns {
-        let from_i = i;
-        let from_j = j;
-        while (i < rows || j < columns) && !(i < rows && j < columns && a[head + i] == b[head + j])
-        {
-            let delete =
-                j == columns || (i < rows && best[(i + 1) * width + j] >= best[i * width + j + 1]);
-            if delete { i += 1 } else { j += 1 }
-        }
-        if (from_i, from_j) != (i, j) {
-            found.push(Change { a: head + from_i..head + i, b: head + from_j..head + j });
-        }
-        while i < rows && j < columns && a[head + i] == b[head + j] {
-            (i, j) = (i + 1, j + 1);
-        }
-    }
-    found
+    changes
 }
 
 fn push_line(out: &mut String, mark: &str, line: &str) {

@@ -1,10 +1,11 @@
 //! The revision axis: its columns, its header, transactions and the compaction point.
 
-use mvcc_report::Report;
+use store_report::mvcc::Report;
 
 use super::{HEADER_HEIGHT, MARGIN, View, rectangle_path};
 use crate::measure::Style;
-use crate::{Item, Language, format_coordinate, path_item, text_item, texts};
+use crate::{Item, format_coordinate, path_item, text_item};
+use primitives::{Language, texts};
 
 const COLUMN_WIDTH_MAX: f64 = 150.0;
 

@@ -1,13 +1,14 @@
 //! The row of one key: its versions, its tombstones, and the versions that compaction removed.
 
-use mvcc_report::{Key, Version};
+use store_report::mvcc::{Key, Version};
 
 use super::axis::Axis;
 use super::{KeyRow, VersionBar, rectangle_path};
 use crate::byte_text::{display_bytes, truncate_line};
 use crate::geometry::{Point, Rect, cross_path, rounded_rect_path};
 use crate::measure::Style;
-use crate::{Item, Language, fitted_text, path_item, text_item, wording};
+use crate::{Item, fitted_text, path_item, text_item, wording};
+use primitives::Language;
 
 pub(super) fn draw_row(
     key: &Key,

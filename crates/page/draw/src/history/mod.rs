@@ -14,11 +14,12 @@ pub use text::{
     range_text, store_summary,
 };
 
-use mvcc_report::{REVISIONS_MAX, Report};
+use store_report::mvcc::{REVISIONS_MAX, Report};
 
 use crate::measure::Style;
-use crate::{Item, Language, format_coordinate};
+use crate::{Item, format_coordinate};
 use axis::Axis;
+use primitives::Language;
 
 /// The height of the row of revision numbers.
 pub const HEADER_HEIGHT: f64 = 36.0;
@@ -146,7 +147,7 @@ pub fn layout(report: &Report, view: &View) -> Diagram {
     let mut background = axis.draw_background(keys_height + 4.0, height);
     background.extend(axis.compaction_line(0.0, height));
     if heading > 0.0 {
-        let title = language.say(crate::texts("Watchers"));
+        let title = language.say(primitives::texts("Watchers"));
         background.push(crate::text_item("note faint east", MARGIN, keys_height + 22.0, title));
     }
     Diagram { height, header: axis.draw_header(language), background, keys, watchers }

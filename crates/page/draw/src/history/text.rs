@@ -1,11 +1,12 @@
 //! The History view's text: names, the summary, leases, and the details of a version.
 
-use mvcc_report::{KEYS_MAX, Lease, Report, Version, Watcher};
+use store_report::mvcc::{KEYS_MAX, Lease, Report, Version, Watcher};
 
 use super::NAME_CLASS;
 use crate::byte_text::{display_bytes, display_key, truncate_line};
 use crate::measure::Style;
-use crate::{Language, plural, texts, wording};
+use crate::wording;
+use primitives::{Language, plural, texts};
 
 /// The bytes of a typed prefix. `\xff` stands for one byte, as in the names of binary keys.
 pub fn parse_prefix(typed: &str) -> Vec<u8> {
@@ -219,13 +220,10 @@ pub fn get_command(key: &[u8], version: &Version, report: &Report, flags: &str) 
 
 /// A key as one word for bash.
 fn shell_quote(key: &[u8]) -> String {
-    let is_plain = |byte: &u8| byte.is_ascii_alphanumeric() || b"/-_.:@+,=".contains(byte);
     let text = display_key(key);
-    if text.as_bytes() != key {
-        format!("$'{}'", text.replace('\'', r"\'"))
-    } else if !key.is_empty() && key.iter().all(is_plain) {
-        text
+    if text.as_bytes() == key {
+        host_query::command_line::quote(&text)
     } else {
-        format!("'{}'", text.replace('\'', r"'\''"))
+        format!("$'{}'", text.replace('\'', r"\'"))
     }
 }

@@ -1,11 +1,12 @@
 //! The row of one watcher: an arrow from its start revision to the revision that it has reached.
 
-use mvcc_report::Watcher;
+use store_report::mvcc::Watcher;
 
 use super::axis::Axis;
 use crate::geometry::{Point, cross_path};
 use crate::measure::Style;
-use crate::{Item, Language, format_coordinate, path_item, text_item, texts};
+use crate::{Item, format_coordinate, path_item, text_item};
+use primitives::{Language, texts};
 
 pub(super) fn draw_row(
     watcher: &Watcher,

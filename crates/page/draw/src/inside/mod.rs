@@ -9,14 +9,14 @@ mod restart;
 mod space;
 mod topics;
 
-pub use mvcc_report::inside::Report;
-use mvcc_report::inside::{Entry, Memory, Query};
-use mvcc_report::{Version, Watcher};
+pub use store_report::mvcc::inside::Report;
+use store_report::mvcc::inside::{Entry, Memory, Query};
+use store_report::mvcc::{Version, Watcher};
 
-use crate::Language;
 use crate::byte_text::{display_bytes, display_key, truncate_line};
 use crate::wording::format_bytes;
 pub use follow::{Step, Subject, has_just_started, subjects};
+use primitives::Language;
 pub use restart::PowerCut;
 pub use space::{Bar, Maintenance, Segment, Shrinkage};
 pub use topics::Topic;
@@ -134,7 +134,7 @@ pub struct Focus {
 
 /// The query for the newest revisions of a member.
 pub fn query(member: &str) -> Query {
-    let keys = mvcc_report::Query { revisions: WINDOW_REVISIONS, ..Default::default() };
+    let keys = store_report::mvcc::Query { revisions: WINDOW_REVISIONS, ..Default::default() };
     Query { member: member.into(), keys }
 }
 
@@ -291,13 +291,13 @@ impl Painter<'_> {
     }
 
     /// Whether the version at `at` is a key's newest. Unknown if the window ends before the present.
-    fn is_newest(memory: &Memory, key: &mvcc_report::Key, at: usize) -> Option<bool> {
+    fn is_newest(memory: &Memory, key: &store_report::mvcc::Key, at: usize) -> Option<bool> {
         let is_last = at + 1 == key.versions.len();
         Some(is_last).filter(|_| !is_last || memory.keys.later.is_none())
     }
 
     fn keys(&self, memory: &Memory) -> Vec<KeyRow> {
-        let row = |key: &mvcc_report::Key| {
+        let row = |key: &store_report::mvcc::Key| {
             let versions = key.versions.iter().enumerate();
             let mut revisions = Vec::from_iter(versions.map(|(at, version)| {
                 self.version_row(String::new(), version, Self::is_newest(memory, key, at))
@@ -315,10 +315,10 @@ impl Painter<'_> {
         let rank = |row: &KeyRow| {
             (row.revisions.iter().any(|it| it.is_focused), row.revisions.last().map(|it| it.number))
         };
-        frame::sort_by(&mut rows, |one, other| rank(one).cmp(&rank(other)));
+        primitives::sort_by(&mut rows, |one, other| rank(one).cmp(&rank(other)));
         rows.drain(..rows.len().saturating_sub(ROWS_MAX));
         rows.iter_mut().rev().enumerate().for_each(|(age, row)| row.age = age);
-        frame::sort_by(&mut rows, |one, other| one.key.cmp(&other.key));
+        primitives::sort_by(&mut rows, |one, other| one.key.cmp(&other.key));
         rows
     }
 
@@ -353,7 +353,10 @@ impl Painter<'_> {
         Panel { rows: memory.keys.watchers.iter().take(ROWS_MAX).map(row).collect(), note }
     }
 
-    fn files(&self, suffix: &'static str) -> impl Iterator<Item = &mvcc_report::inside::File> {
+    fn files(
+        &self,
+        suffix: &'static str,
+    ) -> impl Iterator<Item = &store_report::mvcc::inside::File> {
         self.report.disk.files.iter().filter(move |file| file.path.ends_with(suffix))
     }
 
@@ -435,7 +438,7 @@ impl Painter<'_> {
                     shown.map(|(at, it)| row(&key.key, it, Self::is_newest(memory, key, at))),
                 );
             }
-            frame::sort_by(&mut rows, |one, other| one.number.cmp(&other.number));
+            primitives::sort_by(&mut rows, |one, other| one.number.cmp(&other.number));
         } else {
             for (at, (key, version)) in database.pairs.iter().enumerate() {
                 let is_newest = database.pairs[at + 1..].iter().all(|later| later.0 != *key);

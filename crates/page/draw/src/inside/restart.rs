@@ -1,12 +1,12 @@
 //! Explains a start from the disk, and the outcome of a power cut during a request.
 
-use frame::Micros;
-use mvcc_report::inside::Recovery;
-use why::{Effect, Facts};
+use primitives::{Language, Micros};
+use store_report::mvcc::inside::Recovery;
+use why::Facts;
+use why_data::Effect;
 
 use super::Report;
 use crate::Caption;
-use crate::Language;
 
 /// A power cut that the user made at a step.
 #[derive(Clone, Debug, PartialEq)]

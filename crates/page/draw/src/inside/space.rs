@@ -1,11 +1,11 @@
 //! The bar of a database's space, and the forecasts of compaction and defragmentation.
 
-use mvcc_report::inside::{Memory, Space};
+use store_report::mvcc::inside::{Memory, Space};
 
 use super::Report;
 use crate::Caption;
 use crate::wording::format_bytes;
-use crate::{Language, plural};
+use primitives::{Language, plural};
 
 /// bbolt keeps one free page for its next write.
 const PAGE_BYTES: u64 = 4096;

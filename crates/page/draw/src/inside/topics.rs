@@ -3,7 +3,7 @@
 use super::space::format_size;
 use super::{Part, Report, restart};
 use crate::Caption;
-use crate::Language;
+use primitives::Language;
 
 /// Something that the user can point at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -81,7 +81,7 @@ impl Topic {
     }
 
     fn texts(self) -> [&'static str; 2] {
-        crate::texts(match self {
+        primitives::texts(match self {
             Topic::Part(Part::Request) => [
                 "A client sends its request to any member",
                 "A write is answered only after it has been committed and applied. A read adds nothing to the log.",

@@ -4,7 +4,7 @@ use kube_health::{Subject, Tone, etcd};
 
 use super::model::Model;
 use super::tiles::Context;
-use crate::plural;
+use primitives::plural;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Headline {

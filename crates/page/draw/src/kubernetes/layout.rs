@@ -11,7 +11,7 @@ use super::boxes::{BUS_OFFSET, HEADER_HEIGHT, terminal_name};
 use super::canvas::{Diagram, Group, GroupKind, Point, Rect, Shape};
 use super::model::{Machine, Model, Node, Tile, Tone};
 use super::text::{Anchor, Text};
-use crate::{plural, texts};
+use primitives::{plural, texts};
 
 /// The smallest and the largest height of a machine's box.
 const BOX_HEIGHT: (f64, f64) = (156.0, 204.0);

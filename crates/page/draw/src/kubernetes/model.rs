@@ -1,13 +1,13 @@
 //! The diagram's content: machines, tiles and nodes with their words and colours.
 
-use frame::Frame;
-use frame::control_plane::{Component, KubeletReport};
 pub use kube_health::Tone;
 use kube_health::{Health, Host, KUBERNETES, Reports};
+use world_view::Frame;
+use world_view::kubernetes::control_plane::{Component, KubeletReport};
 
 use super::headline::{Headline, headline};
 use super::tiles::{self, Context};
-use crate::Language;
+use primitives::Language;
 
 /// A component or a directory. Texts are listed from the longest wording to the shortest.
 #[derive(Clone, Debug, Default, PartialEq)]

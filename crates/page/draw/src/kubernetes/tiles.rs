@@ -1,13 +1,13 @@
 //! The tile of each component, directory and node: its condition, its names and its tooltip.
 
-use frame::control_plane::{
+use kube_health::{Condition, Health, Host, Tone, count_keys, describe_pod};
+use world_view::kubernetes::control_plane::{
     CONTAINER_ROOTS, Component, ComponentReport, Connection, KubeletReport, RunState, Source,
 };
-use frame::{HostView, MemberView};
-use kube_health::{Condition, Health, Host, Tone, count_keys, describe_pod};
+use world_view::{HostView, MemberView};
 
 use super::model::{Node, Tile};
-use crate::{Language, plural, texts};
+use primitives::{Language, plural, texts};
 
 pub(super) const ETCD: &str = "etcd";
 

@@ -3,8 +3,9 @@
 use super::grid::{columns_in, describe, height_of};
 use super::{Area, Cell, Content, Entry, EntryState, LogGrid, Mark, Row, RowLook};
 use crate::cluster::Cluster;
-use crate::{Highlights, Language, View};
-use frame::{LOG_CELLS_MAX, MemberView, Role};
+use crate::{Highlights, View};
+use primitives::{LOG_CELLS_MAX, Language, Role};
+use world_view::MemberView;
 
 /// The members need this much of the pane, and a grid this many columns.
 const MEMBERS_SIZE_MIN: (f64, f64) = (430.0, 290.0);
@@ -161,6 +162,6 @@ fn choose_indexes(
             chosen.push(index);
         }
     }
-    frame::sort_by(&mut chosen, Ord::cmp);
+    primitives::sort_by(&mut chosen, Ord::cmp);
     chosen
 }

@@ -6,7 +6,8 @@ use super::{
 use crate::board::entry_label;
 use crate::geometry::{Rect, rounded_rect_path};
 use crate::measure::Style;
-use crate::{Item, Language, fitted_text, format_coordinate, path_item, text_item};
+use crate::{Item, fitted_text, format_coordinate, path_item, text_item};
+use primitives::Language;
 
 /// The label of the entry without content that every new leader appends.
 const EMPTY_LABEL: &str = "empty";

@@ -13,7 +13,8 @@ pub(crate) use cluster::Room;
 pub use grid::{Area, GridDrawing, Part, Target};
 
 use crate::geometry::{Rect, rounded_rect_path};
-use crate::{Item, Language, path_item, text_item};
+use crate::{Item, path_item, text_item};
+use primitives::Language;
 
 /// The number of colours for terms in the style sheet.
 const TERM_COLOURS: u64 = 8;

@@ -10,7 +10,7 @@ use crate::layout::Layout;
 use crate::measure::Style;
 use crate::ring::Slot;
 use crate::{Highlights, Item, path_item};
-use frame::MemberView;
+use world_view::MemberView;
 
 const CELLS_MAX: u64 = 5;
 const HEIGHT: f64 = 20.0;

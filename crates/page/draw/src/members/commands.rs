@@ -4,7 +4,8 @@
 //! Left out: members that were started by hand on a machine, and new members under systemd whose
 //! peers use TLS, because those need certificates first.
 
-use frame::{Frame, HostView, MemberView, PeerView, Status};
+use primitives::Status;
+use world_view::{Frame, HostView, MemberView, PeerView};
 
 use super::forecasts::Change;
 use super::{Context, is_wiped};
@@ -50,8 +51,14 @@ pub fn etcdctl_for(
     let cluster = clusters.iter().find(|it| it.member(member.id).is_some())?;
     let report = &Default::default();
     let facts = &Default::default();
-    let context =
-        Context { frame, report, facts, cluster, has_kubeadm, language: &crate::Language::ENGLISH };
+    let context = Context {
+        frame,
+        report,
+        facts,
+        cluster,
+        has_kubeadm,
+        language: &primitives::Language::ENGLISH,
+    };
     Some(context.etcdctl_at(arguments, Some(member)))
 }
 

@@ -1,14 +1,15 @@
 //! The latest membership change as steps: it is a log entry, which reaches the voters, and takes
 //! effect only once a quorum of them has it.
 
-use frame::{Micros, PeerView, Role};
+use primitives::{Micros, Role, texts};
 use timeline::facts::{ClusterState, FaultKind, MemberState, Request, WriteFact, WriteKind};
 use timeline::sequence::ProcessState;
+use world_view::PeerView;
 
 use super::{Card, Context, DISC_SIZE};
 use crate::geometry::Point;
 use crate::member::{Appearance, draw_portrait};
-use crate::{Caption, Step, texts};
+use crate::{Caption, Step};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct ChangeEntry {
@@ -176,7 +177,7 @@ impl<'a> Context<'a> {
             let cards = |is_learner: bool| {
                 let mut own = Vec::from_iter(list.iter().filter(|it| it.1 == is_learner));
                 let place = |id| state.members.iter().take_while(|it| it.id != id).count();
-                frame::sort_by(&mut own, |one, other| place(one.0).cmp(&place(other.0)));
+                primitives::sort_by(&mut own, |one, other| place(one.0).cmp(&place(other.0)));
                 Vec::from_iter(own.into_iter().map(|it| self.card_then(&logged, *it, copy(it.0))))
             };
             let count =

@@ -3,13 +3,13 @@
 //! Forecasts apply the member's own checks, in crate `reconfig`, to the frame. They assume etcd's
 //! default flags, and connections that have been stable for five seconds; see [`super::settling_s`].
 
-use frame::{Frame, MemberView, PeerView, Role, Status};
+use primitives::{Language, Role, Status, plural, texts};
 use reconfig::{Connection, Peer, Refusal};
+use world_view::{Frame, MemberView, PeerView};
 
 use super::commands::Site;
 use super::{Context, is_connected, is_wiped, peers_in_order};
 use crate::cluster::{Cluster, clusters, match_index};
-use crate::{Language, plural, texts};
 
 /// The id of a member that a forecast adds.
 const NEW_ID: u64 = u64::MAX;

@@ -3,13 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use frame::{PeerView, Status};
+use primitives::{Status, plural, texts};
+use world_view::PeerView;
 
 use super::commands::Site;
 use super::forecasts::{Change, Forecast, Outcome, Seats};
 use super::{Context, is_wiped, removed_members};
+use crate::Headline;
 use crate::quorum::describe_fault_tolerance;
-use crate::{Headline, plural, texts};
 
 /// The view suggests no larger cluster, as etcd's documentation does not.
 const VOTERS_MAX: usize = 5;

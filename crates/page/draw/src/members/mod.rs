@@ -6,14 +6,15 @@ mod entry;
 mod forecasts;
 mod journey;
 
-use frame::{Frame, LogKind, MemberView, Micros, PeerView, Status};
+use primitives::{Language, Micros, Status, texts};
 use timeline::facts::Facts;
 pub use timeline::membership::Report;
+use world_view::{Frame, LogKind, MemberView, PeerView};
 
 use crate::cluster::{Cluster, ConfigRole, clusters, match_index};
 use crate::geometry::Point;
 use crate::member::{Appearance, draw_portrait, peer_name};
-use crate::{Headline, Item, Language, format_id, texts};
+use crate::{Headline, Item, format_id};
 pub use commands::{etcdctl_for, exports_endpoints, has_etcd_service};
 pub use entry::{ChangeEntry, EntryCopy, EntryStep};
 pub use forecasts::{Change, Forecast, Outcome, Seat, Seats};
@@ -224,5 +225,6 @@ fn is_connected(cluster: &Cluster, peer: &PeerView) -> bool {
 }
 
 fn is_wiped(member: &MemberView) -> bool {
-    member.reason == frame::MACHINE_LOST_REASON || (member.can_start() && member.disk_bytes == 0)
+    member.reason == world_view::MACHINE_LOST_REASON
+        || (member.can_start() && member.disk_bytes == 0)
 }

@@ -2,7 +2,8 @@
 
 use timeline::metrics::{Alert, AlertRule, Metrics};
 
-use crate::{Language, texts, wording};
+use crate::wording;
+use primitives::{Language, texts};
 
 /// In descending order of urgency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,7 +7,8 @@ pub use plot::{Plot, TimeAxis, plot};
 
 use timeline::metrics::{CHART_WINDOW_S, Metrics, Point, Sample, Series};
 
-use crate::{Language, texts, wording};
+use crate::wording;
+use primitives::{Language, texts};
 
 /// The number of line colours in `web/src/views/metrics/metrics.css`.
 const COLOURS: usize = 7;

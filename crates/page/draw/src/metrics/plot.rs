@@ -5,7 +5,8 @@ use timeline::metrics::{AlertRule, Metrics, Sample, Series};
 use super::{Chart, Values, colour_class, leadership_label};
 use crate::geometry::{Rect, rounded_rect_path};
 use crate::measure::Style;
-use crate::{Item, Language, fitted_text, format_coordinate, path_item, text_item, texts, wording};
+use crate::{Item, fitted_text, format_coordinate, path_item, text_item, wording};
+use primitives::{Language, texts};
 
 /// The class of all text, which selects its size.
 const TEXT_CLASS: &str = "band-text";

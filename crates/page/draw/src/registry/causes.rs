@@ -10,8 +10,8 @@
 //! A deletion carries no object, and so no `ownerReferences`. Related objects are therefore
 //! recognised by the names that controllers generate.
 
-use frame::Micros;
-use frame::kubernetes::{WRITES_MAX, WriteKind, WriteView};
+use primitives::Micros;
+use world_view::kubernetes::{WRITES_MAX, WriteKind, WriteView};
 
 use super::resources::ObjectKey;
 use super::writes::{Writer, is_lease};

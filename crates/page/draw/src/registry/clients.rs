@@ -1,12 +1,12 @@
 //! The API clients view: the programs that call the API server, and why only the API server
 //! connects to etcd.
 
-use frame::kubernetes::{CallerView, ServerView};
+use world_view::kubernetes::{CallerView, ServerView};
 
 use super::ROOT;
 use super::resources::kubectl_name;
 use super::writes::Writer;
-use crate::{Language, texts};
+use primitives::{Language, texts};
 
 /// The names of the API server and etcd.
 pub const SERVER: &str = "kube-apiserver";

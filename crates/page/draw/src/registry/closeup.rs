@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use frame::kubernetes::{ObjectSummary, WriteKind, WriteView};
+use world_view::kubernetes::{ObjectSummary, WriteKind, WriteView};
 
 use super::causes::possible_owners;
 use super::follow::{Action, Chain, Step, in_revision_order, owner_key};
@@ -14,7 +14,7 @@ use super::resources::ObjectKey;
 use super::squares::Mark;
 use super::writes::is_event;
 use super::{ROOT, format_count};
-use crate::{Language, plural, texts};
+use primitives::{Language, plural, texts};
 
 /// The keys that are drawn large at one step.
 #[derive(Clone, Debug, Default, PartialEq)]

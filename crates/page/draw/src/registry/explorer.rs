@@ -8,9 +8,9 @@ use super::ROOT;
 use super::index::{Entry, KeyIndex, Totals};
 use super::paths::{Column, Route, columns};
 use super::resources::has_subdirectories;
-use crate::{Language, texts};
-use frame::kubernetes::WriteKind;
+use primitives::{Language, texts};
 use std::collections::BTreeMap;
+use world_view::kubernetes::WriteKind;
 
 /// The rows that Page Up and Page Down move by.
 const PAGE_ROWS: usize = 10;

@@ -6,15 +6,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use frame::Micros;
-use frame::kubernetes::{ObjectSummary, WriteKind, WriteView};
+use primitives::{Language, Micros, plural, texts};
+use world_view::kubernetes::{ObjectSummary, WriteKind, WriteView};
 
 use super::ROOT;
 use super::causes::WriteGroup;
 use super::index::KeyIndex;
 use super::resources::ObjectKey;
 use super::writes::{Writer, is_event, is_lease};
-use crate::{Caption, Language, plural, texts};
+use crate::Caption;
 
 /// A restore interrupts the writes for longer than this. Concurrent ones are reordered by less.
 const RESTORE_GAP_US: Micros = 500_000;
@@ -113,7 +113,7 @@ fn is_restore_between(earlier: &WriteView, later: &WriteView) -> bool {
 pub(super) fn in_revision_order(writes: &[WriteView]) -> Vec<&WriteView> {
     let mut all = Vec::from_iter(writes);
     for part in all.chunk_by_mut(|earlier, later| !is_restore_between(earlier, later)) {
-        frame::sort_by(part, |one, other| one.revision.cmp(&other.revision));
+        primitives::sort_by(part, |one, other| one.revision.cmp(&other.revision));
     }
     all
 }
@@ -316,7 +316,7 @@ impl Log<'_> {
             latest = Some((at, write.written_us));
         }
 
-        frame::sort_by(&mut steps, |one, other| one.0.cmp(&other.0));
+        primitives::sort_by(&mut steps, |one, other| one.0.cmp(&other.0));
         let mut steps = Vec::from_iter(steps.into_iter().map(|it| self.describe(it.1)));
         if rollout_end.is_some() {
             self.describe_rollout(&mut steps);

@@ -1,7 +1,7 @@
 //! Views of Kubernetes' data in etcd.
 //!
 //! [`explorer`], [`paths`], [`squares`], [`treemap`] and [`value`] show a set of keys from any source. [`writes`],
-//! [`causes`], [`follow`], [`closeup`] and [`clients`] show the API servers' reports ([`frame::kubernetes`]).
+//! [`causes`], [`follow`], [`closeup`] and [`clients`] show the API servers' reports ([`kube_report`]).
 
 pub mod causes;
 pub mod clients;

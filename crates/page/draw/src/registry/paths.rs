@@ -8,7 +8,7 @@ use super::explorer::Node;
 use super::index::{Child, KeyIndex};
 use super::resources::{Category, ObjectKey, has_subdirectories, kubectl_name};
 use crate::byte_text::display_key;
-use crate::texts;
+use primitives::texts;
 
 /// The resources that the first column always lists. The others are folded into one row.
 const EVERYDAY: [&str; 10] = [

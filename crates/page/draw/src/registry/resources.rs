@@ -2,7 +2,7 @@
 //! resource's category, and notes on the directories whose names do not explain their content.
 
 use super::ROOT;
-use crate::texts;
+use primitives::texts;
 
 /// The parts of an object's key.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -8,7 +8,8 @@ use super::index::{Child, Totals};
 use super::resources::{Category, has_subdirectories, kubectl_name};
 use super::split::{Area, Split};
 use super::{ROOT, format_count};
-use crate::{Language, plural, wording};
+use crate::wording;
+use primitives::{Language, plural};
 
 const TILES_MAX: usize = 36;
 /// The least area of a tile of its own, in square pixels.

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use frame::kubernetes::{DecodedValue, ValueSegment};
+use world_view::kubernetes::{DecodedValue, ValueSegment};
 
 /// The bytes in one row of the dump. `web/src/views/registry/registry.css` wraps at the same number.
 pub const ROW_BYTES: usize = 8;

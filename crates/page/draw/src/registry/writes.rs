@@ -1,9 +1,9 @@
 //! The writes that the API servers report, and the names of their writers.
 
-use frame::kubernetes::{ServerView, WriteKind, WriteView};
+use world_view::kubernetes::{ServerView, WriteKind, WriteView};
 
 use super::ROOT;
-use crate::Language;
+use primitives::Language;
 
 /// The kind of program that made a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -90,7 +90,7 @@ pub fn is_event(key: &str) -> bool {
 
 /// Whether the key is a lease, whose writes are only heartbeats.
 pub fn is_lease(key: &str) -> bool {
-    key.strip_prefix(ROOT).is_some_and(frame::kubernetes::is_lease)
+    key.strip_prefix(ROOT).is_some_and(world_view::kubernetes::is_lease)
 }
 
 /// Merges the views of several API servers. Each sees the others' writes but not who made them.
@@ -124,7 +124,7 @@ pub fn watchers(view: &ServerView, key: &str, language: &Language) -> Vec<String
 #[cfg(test)]
 mod tests {
     use super::*;
-    use frame::kubernetes::CallerView;
+    use world_view::kubernetes::CallerView;
 
     fn write(revision: i64, key: &str, program: &str) -> WriteView {
         WriteView {

@@ -3,8 +3,7 @@
 
 use std::collections::BTreeSet;
 
-/// Larger differences are shown as one removal and one addition.
-const DIFF_CELLS_MAX: usize = 1_000_000;
+use similar::{Algorithm, DiffTag, capture_diff_slices};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Edit {
@@ -51,40 +50,21 @@ pub fn sections(yaml: &str, previous: &str) -> Vec<(LineStyle, String)> {
     sections
 }
 
-/// The lines of both versions outside `managedFields`, aligned by a longest common subsequence.
+/// The lines of both versions outside `managedFields`, aligned by their paths.
 fn align<'y>(before: &'y str, after: &'y str) -> Vec<(Edit, &'y str)> {
-    let [old, new] = [before, after].map(|yaml| Vec::from_iter(paths(yaml).filter(|it| !it.2)));
-    let is_same = |one: usize, other: usize| old[one].1 == new[other].1;
-    let stride = new.len() + 1;
-    // The length of the common subsequence of the lines from these two on.
-    let mut lengths = Vec::new();
-    if old.len() * new.len() <= DIFF_CELLS_MAX {
-        lengths.resize((old.len() + 1) * stride, 0_u32);
-        for (one, other) in
-            (0..old.len() * new.len()).rev().map(|at| (at / new.len(), at % new.len()))
-        {
-            let at = one * stride + other;
-            lengths[at] = if is_same(one, other) {
-                lengths[at + stride + 1] + 1
-            } else {
-                lengths[at + stride].max(lengths[at + 1])
-            };
-        }
-    }
+    let [(old_lines, old_paths), (new_lines, new_paths)] = [before, after].map(|yaml| {
+        let shown = paths(yaml).filter(|(_, _, is_managed)| !is_managed);
+        shown.map(|(line, path, _)| (line, path)).unzip::<_, _, Vec<_>, Vec<_>>()
+    });
+
     let mut lines = Vec::new();
-    let mut one = 0;
-    let mut other = 0;
-    while one < old.len() || other < new.len() {
-        let at = one * stride + other;
-        let edit = match (one < old.len(), other < new.len()) {
-            (true, true) if is_same(one, other) => Edit::Kept,
-            (true, true) if lengths.get(at + stride) < lengths.get(at + 1) => Edit::Added,
-            (true, _) => Edit::Removed,
-            _ => Edit::Added,
-        };
-        lines.push((edit, if edit == Edit::Added { new[other].0 } else { old[one].0 }));
-        one += usize::from(edit != Edit::Added);
-        other += usize::from(edit != Edit::Removed);
+    for operation in capture_diff_slices(Algorithm::Myers, &old_paths, &new_paths) {
+        let (tag, old, new) = operation.as_tag_tuple();
+        let edit = if tag == DiffTag::Equal { Edit::Kept } else { Edit::Removed };
+        lines.extend(old_lines[old].iter().map(|line| (edit, *line)));
+        if tag != DiffTag::Equal {
+            lines.extend(new_lines[new].iter().map(|line| (Edit::Added, *line)));
+        }
     }
     lines
 }

@@ -4,8 +4,8 @@ use super::labels::Labels;
 use super::lanes::{BAND_HEIGHT, has_band, partition_ys};
 use super::{Arrow, Grid};
 use crate::geometry::{Point, Rect, cross_path, polyline_path};
-use crate::{Language, path_item, plural, wording};
-use frame::{MessageKind as K, Micros};
+use crate::{path_item, wording};
+use primitives::{Language, MessageKind as K, Micros, plural};
 use timeline::sequence::{Message, Sequence};
 
 /// The sequence's messages, each with the number of equal ones that were sent at the same instant.

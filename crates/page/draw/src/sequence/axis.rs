@@ -1,7 +1,7 @@
 //! The time axis. It keeps the order of events but not their distances: a message takes 5 ms and an
 //! election timeout more than a second, so idle stretches are compressed to a fixed width.
 
-use frame::{MessageKind, Micros, Role};
+use primitives::{MessageKind, Micros, Role};
 use timeline::sequence::{Message, ProcessState, Sequence};
 
 /// A longer time without any event is an idle stretch.

@@ -2,8 +2,8 @@
 
 use super::line_path;
 use crate::measure::Style;
-use crate::{Item, Language, path_item, text_item, wording};
-use frame::{Micros, Role};
+use crate::{Item, path_item, text_item, wording};
+use primitives::{Language, Micros, Role};
 use timeline::sequence::Sequence;
 
 /// Members campaign only at a tick, so no narrower bin would separate more runs.

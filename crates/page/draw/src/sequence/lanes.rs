@@ -4,8 +4,8 @@ use super::labels::Labels;
 use super::{Grid, TERMS_HEIGHT, line_path};
 use crate::geometry::{Point, Rect, cross_path, rounded_rect_path};
 use crate::measure::Style;
-use crate::{Item, path_item, text_item, texts};
-use frame::{Micros, Role};
+use crate::{Item, path_item, text_item};
+use primitives::{Micros, Role, texts};
 use timeline::sequence::{ProcessState, StateChange};
 
 pub(super) const BAND_HEIGHT: f64 = 14.0;

@@ -13,9 +13,9 @@ pub use axis::Axis;
 
 use crate::geometry::{Point, Rect, polyline_path, rounded_rect_path};
 use crate::measure::Style;
-use crate::{Item, Language, path_item, wording};
-use frame::{MessageKind as K, Micros};
+use crate::{Item, path_item, wording};
 use labels::Labels;
+use primitives::{Language, MessageKind as K, Micros};
 use timeline::sequence::Sequence;
 
 /// The range of [`View::zoom`].

@@ -4,11 +4,11 @@ mod problems;
 
 pub use problems::{describe_failure, describe_problem};
 
-use inspect_report::{Checksum, KeyUsage, Summary};
+use store_report::snapshot::{Checksum, KeyUsage, Summary};
 
 use crate::registry::format_count;
 use crate::wording::format_bytes;
-use crate::{Language, plural, texts};
+use primitives::{Language, plural, texts};
 
 /// The number of parts that are always shown. They come first in [`file_parts`].
 pub const MAIN_PARTS: usize = 4;
@@ -294,7 +294,7 @@ pub fn rank_keys<'s>(summary: &'s Summary, language: &Language) -> [KeyRanking<'
 #[cfg(test)]
 mod tests {
     use super::*;
-    use inspect_report::{Alarm, Status};
+    use store_report::snapshot::{Alarm, Status};
 
     #[test]
     fn a_percentage_never_rounds_to_nothing_or_everything() {

@@ -1,10 +1,10 @@
 //! The sentences that explain why a file cannot be opened, or how it is damaged.
 
-use inspect_report::{OpenError, PageFault, Problem};
+use store_report::snapshot::{OpenError, PageFault, Problem};
 
 use crate::registry::format_count;
 use crate::wording::format_bytes;
-use crate::{Language, plural, texts};
+use primitives::{Language, plural, texts};
 
 pub fn describe_failure(failure: &OpenError, language: &Language) -> String {
     let text = texts(match failure {

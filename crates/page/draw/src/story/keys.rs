@@ -5,9 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use frame::PairView;
+use store_report::PairView;
 
-use super::Scene;
 use crate::registry::causes::possible_owners;
 use crate::registry::closeup::{Closeup, Object, Tone, describe_share};
 use crate::registry::index::{Entry, KeyIndex};
@@ -15,7 +14,8 @@ use crate::registry::resources::ObjectKey;
 use crate::registry::squares::{Drawing, Emphasis, Mark, Squares};
 use crate::registry::value::desired_replicas;
 use crate::registry::writes::is_lease;
-use crate::{Language, plural};
+use lesson_data::story::Scene;
+use primitives::{Language, plural};
 
 const WORKLOADS: [&str; 3] = ["deployments", "replicasets", "pods"];
 
@@ -42,7 +42,9 @@ impl<'a> KeyChanges<'a> {
     /// The user's workloads, oldest first.
     fn workloads(&self) -> Vec<String> {
         let mut pairs = Vec::from_iter(self.before.values().chain(self.now.values()));
-        frame::sort_by(&mut pairs, |one, other| one.create_revision.cmp(&other.create_revision));
+        primitives::sort_by(&mut pairs, |one, other| {
+            one.create_revision.cmp(&other.create_revision)
+        });
         let mut keys =
             Vec::from_iter(pairs.iter().map(|it| String::from_utf8_lossy(&it.key).into_owned()));
         keys.dedup();

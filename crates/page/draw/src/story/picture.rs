@@ -1,17 +1,16 @@
 //! The story's picture: the ordinary diagram without terms and logs, plus the reader and the members'
 //! values.
 
-use super::Subject;
 use crate::cluster::{Cluster, clusters};
 use crate::geometry::{Point, Rect, rounded_rect_path};
 use crate::measure::Style;
 use crate::member::Appearance;
 use crate::ring::Slot;
-use crate::{
-    Context, Drawing, Entity, Item, Language, View, circle, group, path_item, text_item, texts,
-};
-use frame::{Frame, MemberView};
+use crate::{Context, Drawing, Entity, Item, View, circle, group, path_item, text_item};
+use lesson_data::story::Subject;
+use primitives::{Language, texts};
 use why::Facts;
+use world_view::{Frame, MemberView};
 
 /// The reader's command, and how far it has got.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,12 +90,12 @@ fn shown_frame(moment: Moment) -> Frame {
 }
 
 fn describe_list(cluster: &Cluster, language: &Language) -> String {
-    let name = |peer: &frame::PeerView| {
+    let name = |peer: &world_view::PeerView| {
         let name = crate::member::peer_name(peer);
         if peer.learner { language.fill("{0} (learner)", &[&name]) } else { name }
     };
     let mut names = Vec::from_iter(cluster.peers.iter().map(name));
-    frame::sort_by(&mut names, Ord::cmp);
+    primitives::sort_by(&mut names, Ord::cmp);
     language.fill("Member list: {0}", &[&names.join(", ")])
 }
 

@@ -1,6 +1,6 @@
 //! Maps virtual time to a horizontal position and back.
 
-use frame::Micros;
+use primitives::Micros;
 
 /// The width left free at the first fork, for the curves that lead to the branches.
 const FORK_GAP: f64 = 22.0;

@@ -1,7 +1,7 @@
 //! How branches are related, and their titles.
 
-use frame::Micros;
-use frame::session::{Moment, SessionInput, SessionLog};
+use primitives::Micros;
+use session_input::{Moment, SessionInput, SessionLog};
 use timeline::overview::Overview;
 
 use crate::wording::ellipsise;
@@ -50,7 +50,7 @@ pub fn title(name: &str, log: &SessionLog, first: u32) -> String {
 pub fn visible_command(input: &SessionInput) -> Option<String> {
     match input {
         // The value may come from an upload.
-        SessionInput::Exec { line, .. } if frame::command_line::is_edited_value(line) => {
+        SessionInput::Exec { line, .. } if host_query::command_line::is_edited_value(line) => {
             line.lines().next().map(String::from)
         }
         SessionInput::Act(_) | SessionInput::Exec { .. } | SessionInput::Intervention(_) => {

@@ -1,14 +1,14 @@
 //! The markers above a bar: commands, elections and faults. Those that would overlap are merged.
 
-use frame::session::Moment;
+use session_input::Moment;
 use timeline::overview::MarkKind;
 
 use super::branch::{Branch, summarise_command, visible_command};
 use super::{Axis, Bar, TooltipGroup};
 use crate::measure::Style;
 use crate::wording::{ellipsise, format_time};
-use crate::{Item, Language, format_coordinate, path_item, text_item};
-use frame::Sentence;
+use crate::{Item, format_coordinate, path_item, text_item};
+use primitives::{Language, Sentence};
 
 /// The least distance between two markers.
 const SPACING: f64 = 13.0;

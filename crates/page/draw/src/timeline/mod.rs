@@ -11,13 +11,13 @@ pub use axis::Axis;
 pub use branch::{Branch, ForkPoint, last_common_moment, title, visible_command};
 pub use markers::{Event, Marker, branch_events};
 
-use frame::Micros;
-use frame::session::Moment;
+use primitives::{Language, Micros};
+use session_input::Moment;
 use timeline::overview::LeaderSpan;
 
 use crate::measure::Style;
 use crate::wording::format_time;
-use crate::{Item, Language, format_coordinate, path_item, text_item};
+use crate::{Item, format_coordinate, path_item, text_item};
 
 pub const LANES_MAX: usize = 3;
 /// The height of a lane: its markers and its bar.

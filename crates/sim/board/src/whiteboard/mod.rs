@@ -4,6 +4,7 @@
 //! [`Possibility`]. [`Answers`] come with the moves that prove them on real members.
 
 mod answers;
+mod classic_texts;
 mod classics;
 mod history;
 mod plans;

@@ -47,7 +47,7 @@ pub(crate) fn measure(filters: &[String]) {
 
     for (build, dist) in baseline.into_iter().chain([("this build", dist_dir())]) {
         let copy = copy_with_probe(&dist);
-        let server = Server::ephemeral(copy.clone()).expect("a free port");
+        let server = Server::ephemeral(copy.path().into()).expect("a free port");
         let lab = LabPage::visit(&server.url());
         let run = |wait: &Wait| Times::read(&in_new_tab(&lab, &wait.run));
         list::warm_ups().iter().for_each(|wait| _ = run(wait));
@@ -59,7 +59,6 @@ pub(crate) fn measure(filters: &[String]) {
             measured.push((wait, times));
         }
         report(build, measured);
-        fs::remove_dir_all(copy).expect("the copy can be removed");
     }
 }
 
@@ -95,10 +94,10 @@ fn report(build: &str, mut measured: Vec<(&Wait, Times)>) {
 }
 
 /// A copy of a build, whose workers' script begins with `conductor.js`.
-fn copy_with_probe(dist: &Path) -> PathBuf {
-    let copy = std::env::temp_dir().join(format!("etcd-lab-waits-{}", std::process::id()));
+fn copy_with_probe(dist: &Path) -> tempfile::TempDir {
+    let copy = tempfile::tempdir().expect("a temporary directory");
     for path in xtask::workspace::files_below(dist).expect("a built page") {
-        let target = copy.join(path.strip_prefix(dist).expect("it is below"));
+        let target = copy.path().join(path.strip_prefix(dist).expect("it is below"));
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         let mut bytes = fs::read(&path).expect("a readable file");
         if name.starts_with("worker-") && !name.ends_with(".js") {
@@ -106,7 +105,7 @@ fn copy_with_probe(dist: &Path) -> PathBuf {
         } else if name.starts_with("worker-") {
             bytes.splice(..0, *include_bytes!("conductor.js"));
         }
-        fs::create_dir_all(target.parent().unwrap_or(&copy)).expect("a directory");
+        fs::create_dir_all(target.parent().unwrap_or(copy.path())).expect("a directory");
         fs::write(target, bytes).expect("a writable file");
     }
     copy

@@ -6,7 +6,7 @@ use crate::activity::learner::add_drill_result;
 use crate::activity::learner::assignment::change_work;
 use crate::activity::learner::drill_results::Outcome;
 use crate::activity::learner::exam_store::AttemptPlace;
-use frame::Speed;
+use session_input::{Action, RecordedInput, SessionInput, Speed};
 
 use crate::activity::lesson::update::{LessonEvent, LessonUpdate};
 use crate::activity::lesson::{Phase, open};
@@ -18,9 +18,9 @@ use crate::browser::language::fill;
 use crate::session::params::{Params, parse, to_query_string};
 use crate::session::query::Membership;
 use crate::widgets::ByIdentity;
-use frame::session::{RecordedInput, SessionInput};
-use frame::{Action, GoalView, Micros};
+use host_query::GoalView;
 use practice::{Attempt, InputsHash, Observation, TaskVersion, Verdict};
+use primitives::Micros;
 use session_format::{DecodeOutcome, Session, link};
 use std::rc::Rc;
 

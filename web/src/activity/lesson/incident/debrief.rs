@@ -6,11 +6,11 @@ use crate::activity::lesson::{Run, localised_card_text};
 use crate::activity::link::Link;
 use crate::browser::language;
 use crate::browser::language::{fill, say};
-use draw::plural;
 use draw::wording::{ellipsise, format_minutes};
-use frame::Lesson;
+use lesson_data::Lesson;
 use practice::Incident;
 use practice::debrief::{Event, Impact, timeline};
+use primitives::plural;
 use timeline::overview::Overview;
 use yew::prelude::*;
 
@@ -27,7 +27,7 @@ pub(super) fn render_debrief(
     let lang = &AttrValue::from(lesson.language.clone());
     let impact = Impact::from_observed(&run.observed);
     let events = props.history.as_ref().map_or_else(Vec::new, |(branches, overview)| {
-        let overview: Overview = frame::decode(overview).unwrap_or_default();
+        let overview: Overview = primitives::decode(overview).unwrap_or_default();
         let mut terms: Vec<_> = overview.spans.iter().filter(|span| span.term > 0).collect();
         terms.dedup_by_key(|span| span.term);
         let elections_s: Vec<u64> = terms.iter().map(|span| span.from_us / 1_000_000).collect();
@@ -157,7 +157,7 @@ fn render_event_list(events: &[(u64, Event)]) -> Html {
 /// Links to the lessons that teach what the incident needs.
 fn render_related_lessons(props: &Props, ids: &[String]) -> Html {
     let cards = props.library.cards().iter().filter(|card| ids.contains(&card.id));
-    let link = |card: &frame::LessonCard| {
+    let link = |card: &lesson_data::LessonCard| {
         let text = localised_card_text(card, &language::current_code())?;
         let onclick = props.page.callback(Link::lesson(card.id.clone()));
         Some(html! {

@@ -12,7 +12,7 @@ use super::{Phase, Run};
 use crate::browser::language::{fill, say};
 use crate::widgets::button::button;
 use draw::wording::format_minutes;
-use frame::{Lesson, LessonStep};
+use lesson_data::{Lesson, LessonStep};
 use practice::Reference;
 use practice::debrief::Impact;
 use yew::prelude::*;

@@ -17,7 +17,8 @@ use crate::widgets::button::button;
 use crate::widgets::icons::Icon;
 use crate::widgets::player::{Button, Command, Listing, Player, Position};
 use crate::widgets::render_if;
-use frame::{Action, Lesson, LessonStep};
+use lesson_data::{Lesson, LessonStep};
+use session_input::Action;
 use yew::prelude::*;
 
 pub(super) fn render_step_actions(

@@ -12,7 +12,7 @@ use crate::browser::language::{fill, say};
 use crate::browser::site::Embed;
 use crate::widgets::button::button;
 use crate::widgets::text::render_translated;
-use frame::{Block, Chapter, Inline, Lesson, Question};
+use lesson_data::{Block, Chapter, Inline, Lesson, Question};
 use yew::prelude::*;
 
 pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {

@@ -5,7 +5,7 @@ use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::comparison::by_hand;
 use crate::activity::lesson::timed::{option_order, shown_solution};
 use crate::browser::language::say;
-use frame::{Lesson, LessonStep, Question};
+use lesson_data::{Lesson, LessonStep, Question};
 use std::rc::Rc;
 use yew::prelude::*;
 

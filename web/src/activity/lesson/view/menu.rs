@@ -11,7 +11,7 @@ use crate::browser::language::{fill, say};
 use crate::widgets::button::button;
 use crate::widgets::menu::render_menu;
 use crate::widgets::render_if;
-use frame::{Block, Lesson, LessonStep};
+use lesson_data::{Block, Lesson, LessonStep};
 use yew::prelude::*;
 
 pub(super) fn render(props: &Props, lesson: &Lesson, run: &Run) -> Html {

@@ -9,7 +9,7 @@ use crate::browser::language::say;
 use crate::views::{Tab, View};
 use crate::widgets::button::button;
 use crate::widgets::text::render_command_line as whole_words;
-use frame::{Alignment, Block, Inline};
+use lesson_data::{Alignment, Block, Inline};
 use yew::prelude::*;
 
 /// In a task, a longer block of commands scrolls, so that the prediction stays in sight.

@@ -4,7 +4,7 @@ use super::prose::{render_blocks, render_inlines, render_linked_blocks};
 use crate::activity::handle::ActivityHandle;
 use crate::browser::language::say;
 use crate::widgets::render_if;
-use frame::Question;
+use lesson_data::Question;
 use yew::prelude::*;
 
 pub(crate) struct QuestionView<'a> {

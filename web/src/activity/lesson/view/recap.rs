@@ -6,7 +6,7 @@ use crate::activity::lesson::{Phase, Run, localised_card_text};
 use crate::browser::language::{current_code, say};
 use crate::browser::today;
 use crate::widgets::text::render_code_spans;
-use frame::Lesson;
+use lesson_data::Lesson;
 use yew::prelude::*;
 
 /// The lesson to recall. The recap goes with the learner's first command.

@@ -18,7 +18,9 @@ use crate::session::handle::Request;
 use crate::widgets::button::button;
 use crate::widgets::text::render_command_line;
 use crate::widgets::{goals, render_if};
-use frame::{Action, GoalView, Lesson, LessonStep, Question};
+use host_query::GoalView;
+use lesson_data::{Lesson, LessonStep, Question};
+use session_input::Action;
 use yew::prelude::*;
 
 /// After this many commands without success, the pane points out Reset step and Skip.
@@ -422,7 +424,7 @@ pub(crate) fn render_goals(
 
 /// The newest hint that the learner has asked for, or all of them while the step is unfolded.
 pub(crate) fn render_hints(props: &Props, lang: &AttrValue, step: &LessonStep, run: &Run) -> Html {
-    let hint = |(at, hint): (usize, &Vec<frame::Block>)| {
+    let hint = |(at, hint): (usize, &Vec<lesson_data::Block>)| {
         html! {
             <div key={at} hidden={at + 1 < run.hints && !run.is_unfolded}>
                 <h3>{ fill("Hint {0} of {1}", &[&(at + 1), &step.hints.len()]) }</h3>

@@ -11,7 +11,7 @@ use crate::activity::workbench::layout::Pane;
 use crate::browser::dom::keep_focus;
 use crate::browser::language::say;
 use crate::widgets::button::{button, plain_button};
-use draw::library::Category;
+use lesson_data::library::Category;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -9,8 +9,8 @@ use crate::browser::language::{current_language, fill, say};
 use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::link_field::LinkField;
+use board::whiteboard::{Answers, Goal, Kind, Plan, Possibility, Question, Violation};
 use draw::whiteboard::{answer, ask, describe_possibility, first_unsafe_entry};
-use frame::board::whiteboard::{Answers, Goal, Kind, Plan, Possibility, Question, Violation};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -8,19 +8,19 @@ use crate::views::board::BoardRoot;
 use crate::widgets::ByIdentity;
 use crate::widgets::button::button;
 use crate::widgets::figure::StepPicture;
+use board::whiteboard::Classic;
 use draw::classics;
-use frame::board::whiteboard::Classic;
 use std::rc::Rc;
 use yew::prelude::*;
 
 pub(super) fn render(props: &Props, scene: Classic) -> Html {
     let Props { page, puzzle, board, .. } = props;
-    let [title, conclusion] = classics::describe(scene);
+    let [title, conclusion] = scene.describe();
     let replay = classics::replay(scene, board);
     let done = board.moves.len();
     let count = puzzle.solution.len();
     let is_followed = is_followed(puzzle, board) && done <= count;
-    let headline = match classics::headlines(scene).get(done).filter(|_| is_followed) {
+    let headline = match scene.headlines().get(done).filter(|_| is_followed) {
         Some(text) => say(text),
         None => replay.caption(0, &current_language()).title.into(),
     };

@@ -14,10 +14,10 @@ use crate::widgets::link_field::LinkField;
 use crate::widgets::menu::render_menu;
 use crate::widgets::player::{Button, Command, Player, Position};
 use crate::widgets::use_watch;
+use board::Sentence;
+use board::whiteboard::{Answers, Kind, Log, Logs, Question, TERM_MAX};
 use draw::whiteboard::EXAMPLES;
-use frame::MEMBERS_MAX;
-use frame::board::Sentence;
-use frame::board::whiteboard::{Answers, Kind, Log, Logs, Question, TERM_MAX};
+use session_input::MEMBERS_MAX;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -2,8 +2,8 @@
 
 use crate::browser::language::{current_language, fill, say};
 use crate::widgets::log_grid::{Clicks, LogGridView};
+use board::whiteboard::{Answers, ENTRIES_MAX, HOLE, Log, Logs};
 use draw::log::{Cell, Content, Entry, EntryState, LogGrid, Mark, Row, RowLook};
-use frame::board::whiteboard::{Answers, ENTRIES_MAX, HOLE, Log, Logs};
 use yew::prelude::*;
 
 /// A member and an index. The index 0 is the member itself.

@@ -19,8 +19,8 @@ use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::on_demand::{split_point, use_on_demand};
 use crate::widgets::save_picture::render_picture_menu;
-use frame::board::whiteboard::{Kind, Question};
-use frame::board::{Puzzle, PuzzleText};
+use board::whiteboard::{Kind, Question};
+use board::{Puzzle, PuzzleText};
 use yew::prelude::*;
 
 pub(crate) const DRILL: &str = "logs-drill";

@@ -9,8 +9,8 @@ use crate::widgets::button::button;
 use crate::widgets::extras::{Extra, render_extra};
 use crate::widgets::player::{Button, Player, Position};
 use crate::widgets::{callback, player};
-use frame::board::whiteboard::{Answers, Goal, Logs};
-use frame::board::{Board, Move, Puzzle};
+use board::whiteboard::{Answers, Goal, Logs};
+use board::{Board, Move, Puzzle};
 use yew::prelude::*;
 
 pub(crate) fn render_back_button(page: &ActivityHandle, logs: &Logs) -> Html {

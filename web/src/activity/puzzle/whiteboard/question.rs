@@ -9,8 +9,8 @@ use crate::activity::puzzle::update::PuzzleEvent;
 use crate::browser::language::{current_language, fill, say};
 use crate::browser::random_seed;
 use crate::widgets::button::{button, plain_button};
+use board::whiteboard::{Answers, Kind, LEVELS, Question, generate};
 use draw::whiteboard::{answer, options};
-use frame::board::whiteboard::{Answers, Kind, LEVELS, Question, generate};
 use yew::prelude::*;
 
 /// The right answers that raise the drill's level.

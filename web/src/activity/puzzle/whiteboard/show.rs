@@ -9,8 +9,8 @@ use crate::views::board::BoardRoot;
 use crate::widgets::ByIdentity;
 use crate::widgets::button::button;
 use crate::widgets::player::use_step_scroller;
-use frame::board::whiteboard::{Kind, Question};
-use frame::board::{Board, Puzzle};
+use board::whiteboard::{Kind, Question};
+use board::{Board, Puzzle};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -11,9 +11,9 @@ use draw::byte_text::display_key;
 use draw::registry::explorer::Node;
 use draw::registry::format_count;
 use draw::wording::format_bytes;
-use inspect_report::Summary;
-use inspect_report::messages::{DecodedObject, Revision};
 use std::rc::Rc;
+use store_report::snapshot::Summary;
+use store_report::snapshot::messages::{DecodedObject, Revision};
 use yew::prelude::*;
 
 pub(super) fn render_keys(

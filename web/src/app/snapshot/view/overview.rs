@@ -8,7 +8,7 @@ use draw::registry::format_count;
 use draw::snapshot;
 use draw::snapshot::{FilePart, KeyRanking, MAIN_PARTS, SpaceSaving, format_percent};
 use draw::wording::{ellipsise, format_bytes};
-use inspect_report::{KeyUsage, PrefixUsage, Summary};
+use store_report::snapshot::{KeyUsage, PrefixUsage, Summary};
 use yew::prelude::*;
 
 const ROWS_MAX: usize = 10;
@@ -133,7 +133,7 @@ fn render_row(name: Html, figure: Html, bar: Html, onclick: Callback<MouseEvent>
     }
 }
 
-fn render_key_name(name: &inspect_report::Name) -> Html {
+fn render_key_name(name: &store_report::snapshot::Name) -> Html {
     let name = ellipsise(&name.to_string(), KEY_CHARS_MAX);
     html! {
         <span translate="no">
@@ -186,8 +186,10 @@ fn render_prefixes(prefixes: &[PrefixUsage], inspection: &SnapshotController) ->
         } else {
             render_key_name(&usage.prefix)
         };
-        let keys =
-            fill(draw::plural(usage.keys, "{0} key", "{0} keys"), &[&format_count(usage.keys)]);
+        let keys = fill(
+            primitives::plural(usage.keys, "{0} key", "{0} keys"),
+            &[&format_count(usage.keys)],
+        );
         let name = html! { <>{ name }{ " " }<i>{ keys }</i></> };
         let bar =
             render_bar(&[("live", usage.live_bytes), ("history", usage.history_bytes)], highest);

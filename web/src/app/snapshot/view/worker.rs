@@ -3,9 +3,9 @@
 use crate::browser::boot;
 use crate::browser::language::fill;
 use gloo::events::{EventListener, EventListenerOptions};
-use inspect_report::messages::{Request, Response};
 use js_sys::Uint8Array;
 use std::rc::Rc;
+use store_report::snapshot::messages::{Request, Response};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{ErrorEvent, File, MessageEvent, Worker};
 
@@ -42,7 +42,7 @@ impl FileWorker {
             if let Some(error) = data.as_string() {
                 receive(Err(error));
             } else if let Some(bytes) = data.dyn_ref::<Uint8Array>() {
-                receive(frame::decode(&bytes.to_vec()));
+                receive(primitives::decode(&bytes.to_vec()));
             }
         });
         Ok(FileWorker { worker, _listeners: [on_error, on_message] })
@@ -50,7 +50,7 @@ impl FileWorker {
 
     pub(super) fn send(&self, request: &Request) {
         // Posting fails only for a value that cannot be cloned.
-        let _ = self.worker.post_message(&Uint8Array::from(&frame::encode(request)[..]));
+        let _ = self.worker.post_message(&Uint8Array::from(&primitives::encode(request)[..]));
     }
 }
 

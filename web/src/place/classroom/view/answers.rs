@@ -9,10 +9,9 @@ use crate::browser::language::{current_code, current_language, fill, say};
 use crate::browser::storage::Stores;
 use crate::place::demonstration::drafts;
 use crate::widgets::{ByIdentity, capture};
+use board::whiteboard::{self, Answers};
 use classroom::{Answer, Item, QuestionRef};
-use frame::board::whiteboard;
-use frame::board::whiteboard::Answers;
-use frame::{Block, Inline, Lesson, LessonStep, Question};
+use lesson_data::{Block, Inline, Lesson, LessonStep, Question};
 use std::rc::Rc;
 use yew::prelude::*;
 

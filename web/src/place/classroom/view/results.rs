@@ -362,6 +362,14 @@ fn explain_rejection(rejection: Rejection<'_>) -> (&'static str, String) {
         Rejection::Invalid(DecodeError::Altered) => {
             ("altered", fill("was altered or damaged: it does not match its checksum.", &[]))
         }
+        Rejection::Invalid(DecodeError::Garbled) => (
+            "unreadable",
+            fill(
+                "could not be read: other text is mixed into its code, or a part is missing. Ask \
+                 for the file as it was downloaded.",
+                &[],
+            ),
+        ),
         Rejection::Invalid(DecodeError::NewerVersion) => (
             "newer",
             fill(

@@ -15,9 +15,10 @@ use crate::place::library::choose_lesson;
 use crate::widgets::button::button;
 use crate::widgets::figure::render_figure;
 use crate::widgets::text::{render_code_spans, render_translated};
-use draw::library::Path;
-use draw::plural;
-use frame::{Chapter, Frame, LessonCard};
+use lesson_data::library::Path;
+use lesson_data::{Chapter, LessonCard};
+use primitives::plural;
+use world_view::Frame;
 use yew::prelude::*;
 
 /// The lesson after which elections and logs are known well enough for the puzzles.

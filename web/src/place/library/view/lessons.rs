@@ -6,13 +6,13 @@ use crate::place::library::{choose_lesson, update_library};
 use crate::place::work::file::ProgressFile;
 use crate::widgets::button::button;
 use crate::widgets::text::render_translated;
-use draw::library::Path;
-use draw::texts;
-use frame::{LessonCard, TrackCard};
+use lesson_data::library::Path;
+use lesson_data::{LessonCard, TrackCard};
+use primitives::texts;
 use yew::prelude::*;
 
-/// In the order of [`frame::AUDIENCES`].
-const AUDIENCE_TITLES: [&str; frame::AUDIENCES.len()] =
+/// In the order of [`lesson_data::AUDIENCES`].
+const AUDIENCE_TITLES: [&str; lesson_data::AUDIENCES.len()] =
     texts(["Beginner", "Developer", "Operator", "CKA", "Classroom"]);
 
 impl Listing<'_> {
@@ -36,7 +36,7 @@ impl Listing<'_> {
                 </button>
             }
         };
-        let audiences = [None].into_iter().chain(frame::AUDIENCES.map(Some));
+        let audiences = [None].into_iter().chain(lesson_data::AUDIENCES.map(Some));
         let audiences =
             audiences.filter(|it| self.index.lessons.iter().any(|card| suits_audience(card, *it)));
         html! {
@@ -129,6 +129,6 @@ fn suits_audience(card: &LessonCard, audience: Option<&str>) -> bool {
 }
 
 fn audience_title(audience: Option<&str>) -> AttrValue {
-    let at = frame::AUDIENCES.iter().position(|it| Some(*it) == audience);
+    let at = lesson_data::AUDIENCES.iter().position(|it| Some(*it) == audience);
     at.map_or_else(|| say("All"), |at| say(AUDIENCE_TITLES[at]))
 }

@@ -6,8 +6,8 @@ use crate::activity::learner::LearnerEvent;
 use crate::browser::language::{fill, fill_plural, say, translate};
 use crate::widgets::button::button;
 use crate::widgets::capture;
-use draw::library::{Category, DrillCard, SearchHit};
-use draw::texts;
+use lesson_data::library::{Category, DrillCard, SearchHit};
+use primitives::texts;
 use yew::prelude::*;
 
 /// The order and the headings of the search results.

@@ -28,8 +28,8 @@ use crate::place::classroom::view::render_teacher_pages;
 use crate::session::section::{Place, Section};
 use crate::widgets::button::button;
 use crate::widgets::{render_if, use_watch};
-use draw::library::{Category, Contents};
-use frame::LessonIndex;
+use lesson_data::LessonIndex;
+use lesson_data::library::{Category, Contents};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -2,8 +2,8 @@
 
 use super::{Listing, render_head, render_row};
 use crate::browser::language::say;
-use draw::texts;
 use practice::{Incident, PuzzleCard};
+use primitives::texts;
 use yew::prelude::*;
 
 /// The title and subtitle of each level of difficulty.

@@ -12,9 +12,9 @@ use crate::place::presenting::set_presenting;
 use crate::widgets::button::button;
 use crate::widgets::icons::{Icon, render_labelled};
 use crate::widgets::text::render_code_spans;
-use draw::library::is_demonstration;
-use frame::LessonCard;
-use frame::board::whiteboard::Classic;
+use board::whiteboard::Classic;
+use lesson_data::LessonCard;
+use lesson_data::library::is_demonstration;
 use yew::prelude::*;
 
 impl Listing<'_> {
@@ -60,7 +60,7 @@ impl Listing<'_> {
     }
 
     fn render_classic(&self, classic: Classic) -> Html {
-        let about = html! { <h3>{ say(draw::classics::describe(classic)[0]) }</h3> };
+        let about = html! { <h3>{ say(classic.describe()[0]) }</h3> };
         self.render_presentable(classic.id(), about, (say("Open"), classic.id()), Link::Puzzle)
     }
 

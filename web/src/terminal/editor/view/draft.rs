@@ -3,7 +3,7 @@
 use crate::browser::storage::Stores;
 use crate::session::state::SessionState;
 use crate::terminal::editor::OpenFile;
-use frame::session::RecordedInput;
+use session_input::RecordedInput;
 use std::cell::Cell;
 
 pub(crate) const DRAFT_PREFIX: &str = "etcd-lab.draft.";

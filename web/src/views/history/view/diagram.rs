@@ -6,7 +6,7 @@ use crate::widgets::size::format_pixels;
 use draw::byte_text::display_key;
 use draw::history::{Diagram, HEADER_HEIGHT, KeyRow, VersionBar, range_text};
 use draw::{Item, format_coordinate};
-use mvcc_report::{Report, Watcher};
+use store_report::mvcc::{Report, Watcher};
 use yew::prelude::*;
 
 /// A version's key and mod revision.
@@ -60,7 +60,7 @@ pub(super) fn render_diagram(
             </g>
         }
     };
-    let number = |column: Option<&mvcc_report::Revision>| column.map_or(0, |it| it.number);
+    let number = |column: Option<&store_report::mvcc::Revision>| column.map_or(0, |it| it.number);
     let first = number(report.revisions.first());
     let last = number(report.revisions.last());
     let view_box =

@@ -17,8 +17,8 @@ use draw::history::{
     Direction, HEADER_HEIGHT, View, footnotes, layout, parse_prefix, revisions_for_width,
     store_summary,
 };
-use mvcc_report::Query;
 use std::rc::Rc;
+use store_report::mvcc::Query;
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -6,7 +6,7 @@ use crate::browser::language::{current_language, say};
 use crate::session::connection_flags;
 use crate::session::handle::{Request, SessionHandle};
 use draw::history::{describe_version, get_command, lease_text};
-use mvcc_report::{Lease, Report, Version};
+use store_report::mvcc::{Lease, Report, Version};
 use yew::prelude::*;
 
 /// The controls that move the window, if the revisions do not all fit.

@@ -20,8 +20,9 @@ use draw::Caption;
 use draw::inside::{
     Picture, PowerCut, Report, Shrinkage, Step, Subject, has_just_started, subjects,
 };
-use frame::{Action, Micros, ProcessAction};
 use parts::{Parts, Pointed};
+use primitives::Micros;
+use session_input::{Action, ProcessAction};
 use std::cell::RefCell;
 use std::rc::Rc;
 use timeline::facts::Facts;
@@ -308,7 +309,8 @@ fn follow_callback(
     member: &str,
 ) -> Callback<()> {
     let session = props.session.clone();
-    let query = mvcc_report::inside::Query { member: member.into(), ..subject.query(present) };
+    let query =
+        store_report::mvcc::inside::Query { member: member.into(), ..subject.query(present) };
     let subject = Rc::new(subject.clone());
     let place = props.place;
     let set_mode = set_mode.clone();

@@ -4,8 +4,9 @@ use crate::browser::language::{current_language, say};
 use crate::session::handle::{Request, SessionHandle};
 use crate::widgets::capture;
 use crate::widgets::extras::{Extra, render_extra};
+use draw::Caption;
 use draw::inside::{Bar, KeyRow, Maintenance, Panel, Part, Picture, Report, Row, Tone, Topic};
-use draw::{Caption, Language};
+use primitives::Language;
 use yew::prelude::*;
 
 const BAR_UNITS: u64 = 1000;

@@ -16,14 +16,14 @@ use crate::widgets::extras::render_tools;
 use crate::widgets::size::use_size;
 use crate::widgets::text::render_code_spans;
 use crate::widgets::{ByIdentity, callback, capture};
-use draw::{plural, texts};
-use frame::KeyQuery;
+use primitives::{plural, texts};
 use row::{render_detail, render_header, render_row};
 use std::cell::RefCell;
 use std::rc::Rc;
+use store_report::KeyQuery;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
-use why::Question;
+use why_data::Question;
 use yew::prelude::*;
 
 /// Extra rows rendered above and below the visible ones.
@@ -308,7 +308,7 @@ fn render_rows(panel: &Panel, keys: &Keyspace, node: NodeRef) -> Html {
     let empty = if keys.prefix.is_empty() {
         fill("No keys yet. Try: `etcdctl put name Alice`", &[])
     } else {
-        fill("No key starts with `{0}`.", &[&why::markup::escape(&keys.prefix)])
+        fill("No key starts with `{0}`.", &[&why_data::markup::escape(&keys.prefix)])
     };
     html! {
         <>

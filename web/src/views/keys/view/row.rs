@@ -5,7 +5,7 @@ use crate::views::keys::{Keyspace, Kind, Row};
 use crate::widgets::text::render_facts_list;
 use draw::byte_text::{display_bytes, display_key, truncate_line};
 use draw::registry::resources::note_for_key;
-use draw::texts;
+use primitives::texts;
 use yew::prelude::*;
 use yew::virtual_dom::Key;
 

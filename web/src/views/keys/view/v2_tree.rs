@@ -2,7 +2,7 @@
 
 use crate::browser::language::{fill, say};
 use draw::wording::ellipsise;
-use frame::NodeView;
+use store_report::NodeView;
 use yew::prelude::*;
 
 const NODES_MAX: usize = 200;

@@ -5,14 +5,14 @@ use super::RegistryController;
 use crate::browser::language::{current_language, fill, fill_plural, say};
 use crate::views::registry::Registry;
 use crate::widgets::text::render_code_spans;
-use draw::plural;
 use draw::registry::clients::{
     ETCD, SERVER, caller_id, caller_label, callers, explain_etcd_access, link_path,
     watched_resources,
 };
 use draw::registry::format_count;
 use draw::registry::writes::Writer;
-use frame::kubernetes::CallerView;
+use primitives::plural;
+use world_view::kubernetes::CallerView;
 use yew::prelude::*;
 
 pub(super) fn render_clients(registry: &Registry, panel: &RegistryController) -> Html {

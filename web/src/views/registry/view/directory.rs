@@ -9,7 +9,8 @@ use crate::widgets::text::render_code_spans;
 use draw::registry::explorer::{Action, Explorer, Node};
 use draw::registry::resources::{Category, note_for_key};
 use draw::registry::{ROOT, format_count};
-use draw::{plural, texts, wording};
+use draw::wording;
+use primitives::{plural, texts};
 use yew::prelude::*;
 
 const EXAMPLE: &str = "kubectl create deployment web \\\n  --image=nginx --replicas=3";

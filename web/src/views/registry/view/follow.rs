@@ -10,8 +10,8 @@ use draw::registry::follow::{Chain, Step};
 use draw::registry::writes::{verb, writer_label};
 use draw::registry::yaml::{Edit, diff};
 use draw::wording::ellipsise;
-use frame::kubernetes::{WriteKind, WriteView};
 use web_sys::HtmlSelectElement;
+use world_view::kubernetes::{WriteKind, WriteView};
 use yew::prelude::*;
 
 const CAUSE_CHARS_MAX: usize = 90;
@@ -104,7 +104,11 @@ fn render_write(step: &Step, registry: &Registry, panel: &RegistryController) ->
         it.show_write(event.target_unchecked_into::<HtmlSelectElement>().selected_index() as usize);
     });
     let title = fill(
-        draw::texts(if step.picture.is_restore() { "Lost revision {0}" } else { "Revision {0}" }),
+        primitives::texts(if step.picture.is_restore() {
+            "Lost revision {0}"
+        } else {
+            "Revision {0}"
+        }),
         &[&write.revision],
     );
     let is_unknown = write.kind != WriteKind::Create

@@ -8,10 +8,10 @@ use crate::views::registry::Registry;
 use crate::widgets::size::use_size;
 use crate::widgets::text::render_code_spans;
 use draw::registry::writes::{watchers, writer_label};
-use draw::texts;
 use draw::wording::{format_bytes, format_duration};
-use frame::kubernetes::{WriteKind, WriteView};
+use primitives::texts;
 use web_sys::Element;
+use world_view::kubernetes::{WriteKind, WriteView};
 use yew::prelude::*;
 
 /// The maximum number of writes listed.

@@ -11,9 +11,9 @@ use draw::registry::explorer::{Action, Explorer};
 use draw::registry::format_count;
 use draw::registry::paths::Part;
 use draw::registry::resources::kubectl_name;
-use frame::kubernetes::WriteKind;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
+use world_view::kubernetes::WriteKind;
 use yew::prelude::*;
 
 /// Extra rows rendered above and below the visible ones.

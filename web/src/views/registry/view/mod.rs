@@ -31,7 +31,7 @@ use draw::registry::KeyPicture;
 use draw::registry::causes::Command;
 use draw::registry::explorer::{Action, Explorer, Node};
 use draw::registry::writes::writer_label;
-use frame::command_line::put_edited_value;
+use host_query::command_line::put_edited_value;
 pub(crate) use squares::SquareLayer;
 use std::cell::RefCell;
 use std::rc::Rc;

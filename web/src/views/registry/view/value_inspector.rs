@@ -10,11 +10,12 @@ use crate::widgets::{callback, use_watch};
 use draw::registry::value::{
     ByteHighlight, DUMP_MAX, DumpSection, Encoding, detect_encoding, hex_dump, is_secret,
 };
-use draw::{texts, wording};
-use frame::PairView;
-use frame::kubernetes::DecodedValue;
+use draw::wording;
+use primitives::texts;
 use std::rc::Rc;
+use store_report::PairView;
 use web_sys::HtmlTextAreaElement;
+use world_view::kubernetes::DecodedValue;
 use yew::prelude::*;
 
 /// The lesson that encrypts Secrets at rest.

@@ -11,10 +11,10 @@ use draw::registry::ROOT;
 use draw::registry::causes::WriteGroup;
 use draw::registry::writes::{Writer, is_event, short_request, verb, writer_id, writer_label};
 use draw::wording::{ellipsise, format_duration};
-use frame::kubernetes::{WriteKind, WriteView};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
+use world_view::kubernetes::{WriteKind, WriteView};
 use yew::prelude::*;
 
 /// Within this distance in pixels, the list counts as being at a position.

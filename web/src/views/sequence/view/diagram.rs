@@ -6,7 +6,7 @@ use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::{format_pixels, pointer_x, use_drawing_size};
 use draw::sequence::{Arrow, View, layout};
 use draw::{format_coordinate, wording};
-use frame::Micros;
+use primitives::Micros;
 use std::rc::Rc;
 use timeline::sequence::Sequence;
 use web_sys::Element;

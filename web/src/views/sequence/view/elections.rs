@@ -9,10 +9,11 @@ use crate::widgets::shapes::render_shapes;
 use crate::widgets::size::use_size;
 use crate::widgets::{callback, capture, use_watch};
 use draw::sequence::elections::{Dot, format_seconds, histogram, percentile};
-use draw::{format_coordinate, texts, wording};
-use frame::{Frame, Role};
+use draw::{format_coordinate, wording};
+use primitives::{Role, texts};
 use std::cell::RefCell;
 use std::rc::Rc;
+use world_view::Frame;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -4,10 +4,9 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
-use clap::{Arg, ArgMatches, Command, ValueHint};
 
-use crate::args;
 use crate::output::outln;
+use clap::ValueHint;
 
 const FILES: [(&str, &str); 3] = [
     ("index.toml", include_str!("index.toml")),
@@ -15,21 +14,21 @@ const FILES: [(&str, &str); 3] = [
     ("first/en.md", include_str!("en.md.txt")),
 ];
 
-const EXAMPLES: &str = "\
+pub(crate) const EXAMPLES: &str = "\
 DIR must be new or empty, apart from hidden files.
 
 Examples:
   etcd-lab lessons new my-lessons";
 
-pub(super) fn command() -> Command {
-    let dir = Arg::new("dir").value_name("DIR").value_hint(ValueHint::DirPath).required(true);
-    args::command("new", "Write a short lesson to start from")
-        .arg(dir.help("The lessons directory to create"))
-        .after_help(EXAMPLES)
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// The lessons directory to create
+    #[arg(value_hint = ValueHint::DirPath)]
+    dir: String,
 }
 
-pub(super) fn run(matches: &ArgMatches) -> Result<u8> {
-    let dir: String = args::required_value(matches, "dir");
+pub(crate) fn run(args: &Args) -> Result<u8> {
+    let dir = &args.dir;
     let root = Path::new(&dir);
     let mut entries = fs::read_dir(root.join(".")).into_iter().flatten().flatten();
     if entries.any(|entry| !entry.file_name().as_encoded_bytes().starts_with(b".")) {

@@ -1,9 +1,8 @@
 //! The copies of one entry on the disks of all members, from which its commit follows.
 
-use frame::Micros;
+use primitives::{Language, Micros};
 use timeline::facts::{EntryCopy, Facts, FaultKind, MemberIndex, MemberState};
 
-use crate::Language;
 use crate::inside::{Panel, Row, Tone};
 
 #[derive(Clone, Debug, PartialEq)]

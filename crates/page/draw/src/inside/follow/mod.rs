@@ -11,15 +11,15 @@ mod writes;
 
 use std::fmt::Display;
 
-use frame::Micros;
-use mvcc_report::inside::{Memory, Query};
+use primitives::{Language, Micros};
+use store_report::mvcc::inside::{Memory, Query};
 use timeline::facts::{
     Answer, Call, EntryCopy, ErrorKind, Facts, FaultKind, MemberIndex, RaftEvent, Request, Run,
     SnapshotFact, WriteFact, WriteOrigin,
 };
 
 use super::{Focus, Part, PowerCut, Report, key_text, pair_text};
-use crate::{Caption, Language};
+use crate::Caption;
 use copies::Copies;
 
 const SUBJECTS_MAX: usize = 20;
@@ -128,7 +128,7 @@ pub fn subjects(facts: &Facts, name: &str, language: &Language) -> Vec<Subject> 
         run: None,
         kind: Kind::Recovery,
     }));
-    frame::sort_by(&mut all, |one, other| other.time_us.cmp(&one.time_us));
+    primitives::sort_by(&mut all, |one, other| other.time_us.cmp(&one.time_us));
     // A long run of commands must not displace the rare snapshots.
     let mut count = 0;
     all.retain(|it| {
@@ -248,7 +248,7 @@ impl Subject {
             Kind::Snapshot { fact, .. } => vec![fact.began_us - 1, fact.synced_us],
         };
         moments.retain(|time_us| (1..=now_us).contains(time_us));
-        frame::sort_by(&mut moments, Ord::cmp);
+        primitives::sort_by(&mut moments, Ord::cmp);
         moments.dedup();
         moments
     }
@@ -261,7 +261,7 @@ impl Subject {
             if present
                 .memory
                 .as_ref()
-                .is_none_or(|it| it.keys.key_count > mvcc_report::KEYS_MAX as u64)
+                .is_none_or(|it| it.keys.key_count > store_report::mvcc::KEYS_MAX as u64)
             {
                 query.keys.prefix.clone_from(key);
             }
@@ -371,7 +371,8 @@ impl<'a> Teller<'a> {
         values: &[&dyn Display],
     ) -> &mut Step {
         let values = [&[&self.name as &dyn Display], values].concat();
-        let escaped = Vec::from_iter(values.iter().map(|it| why::markup::escape(&it.to_string())));
+        let escaped =
+            Vec::from_iter(values.iter().map(|it| why_data::markup::escape(&it.to_string())));
         let values = Vec::from_iter(escaped.iter().map(|it| it as &dyn Display));
         let caption = Caption {
             title: self.language.fill(title, &values),

@@ -4,7 +4,7 @@ use timeline::facts::{Answer, ErrorKind, RangeNeeds, Request};
 
 use super::{CATCH_UP_US, Teller};
 use crate::inside::{Part, key_text, pair_text};
-use crate::texts;
+use primitives::texts;
 
 impl Teller<'_> {
     pub(super) fn tell_read(&mut self) -> Option<()> {

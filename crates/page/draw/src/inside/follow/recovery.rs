@@ -1,10 +1,10 @@
 //! The steps of a start: from the database and the write-ahead log back to the state in memory.
 
-use mvcc_report::inside::Recovery;
+use store_report::mvcc::inside::Recovery;
 
 use super::Teller;
 use crate::inside::Part;
-use crate::texts;
+use primitives::texts;
 
 impl Teller<'_> {
     /// The reports are those just before the start, and just after it.

@@ -1,11 +1,11 @@
 //! The steps of the three things that are called a snapshot.
 
-use mvcc_report::inside::Memory;
+use store_report::mvcc::inside::Memory;
 
 use super::Teller;
 use crate::inside::space::format_size;
 use crate::inside::{Part, file_name};
-use crate::texts;
+use primitives::texts;
 
 impl<'a> Teller<'a> {
     /// The memory before and after a snapshot, and the snapshot's index.

@@ -1,13 +1,12 @@
 //! The steps of a log entry in one member: appended, synced, committed, applied, answered and stored.
 
-use frame::Micros;
-use mvcc_report::inside::Memory;
+use primitives::{Micros, texts};
+use store_report::mvcc::inside::Memory;
 use timeline::facts::{Answer, Call, EntryCopy, Request, WriteFact, WriteKind, WriteOrigin};
 
 use super::Teller;
 use crate::inside::space::format_size;
 use crate::inside::{Part, is_watching, key_text, pair_text};
-use crate::texts;
 
 pub(super) fn moments(call: Option<&Call>, copy: &EntryCopy) -> Vec<Micros> {
     let before = |time_us: Micros| time_us.saturating_sub(1);
@@ -126,7 +125,7 @@ impl Teller<'_> {
             self.tell_effect(applied, write, old, new);
         }
         if let Some(WriteFact { write, .. }) = write {
-            let is_told = |watcher: &&mvcc_report::Watcher| {
+            let is_told = |watcher: &&store_report::mvcc::Watcher| {
                 let is_current = watcher.start <= write.revision
                     && watcher.reached >= write.revision
                     && !watcher.is_cancelled;

@@ -10,7 +10,8 @@ use crate::geometry::{Point, Rect, rounded_rect_path};
 use crate::measure::Style;
 use crate::registry::format_count;
 use crate::registry::resources::{Category, ObjectKey};
-use crate::{Item, Language, fitted_text, format_coordinate, path_item, texts};
+use crate::{Item, fitted_text, format_coordinate, path_item};
+use primitives::{Language, texts};
 
 /// How long a write lights its square, in milliseconds.
 const LIT_MS: f64 = 1_200.0;

@@ -7,7 +7,8 @@ use crate::geometry::{Rect, rounded_rect_path};
 use crate::measure::Style;
 use crate::registry::closeup::{Closeup, Object, Tone};
 use crate::registry::resources::ObjectKey;
-use crate::{Item, Language, fitted_text, format_coordinate, path_item, plural};
+use crate::{Item, fitted_text, format_coordinate, path_item};
+use primitives::{Language, plural};
 
 /// Owners are above their dependants. Other resources follow, and more than two share one row.
 const ROWS: [&str; 8] = [
@@ -143,7 +144,7 @@ impl Layout {
             layout.baselines.push(top + if is_wide { BOX_HEIGHT / 2.0 + 4.0 } else { -GAP });
             let owner_x = |owner: Option<&str>| layout.place(owner).map_or(f64::MAX, |it| it.x);
             let mut slots = Vec::from_iter(row.slots.iter().map(|it| (owner_x(it.1), &it.0)));
-            frame::sort_by(&mut slots, |one, other| one.0.total_cmp(&other.0));
+            primitives::sort_by(&mut slots, |one, other| one.0.total_cmp(&other.0));
             let mut groups = Vec::from_iter(slots.chunk_by(|one, other| one.0 == other.0));
             if groups.len() as f64 * (BOX_WIDTH_MIN + 2.0 * GAP) > inner {
                 groups = vec![&slots];

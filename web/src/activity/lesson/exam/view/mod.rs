@@ -21,7 +21,7 @@ use crate::widgets::button::button;
 use crate::widgets::menu::render_menu;
 use crate::widgets::{ByIdentity, render_if};
 use draw::wording::format_minutes;
-use frame::Lesson;
+use lesson_data::Lesson;
 use practice::{Attempt, Exam, TaskAttempt};
 use sheet::ResultSheet;
 use yew::prelude::*;
@@ -120,7 +120,12 @@ pub(crate) fn render_exam(props: &Props, lesson: &Lesson, run: &Run) -> Html {
     }
 }
 
-fn render_rules(props: &Props, exam: &Exam, attempt: &Attempt, text: &frame::CardText) -> Html {
+fn render_rules(
+    props: &Props,
+    exam: &Exam,
+    attempt: &Attempt,
+    text: &lesson_data::CardText,
+) -> Html {
     let minutes = attempt.limit_s / 60;
     let is_other_running = |it: &Attempt| it.exam == exam.id && !it.is_over(now_ms());
     let running = exam_store::latest(&Stores::of_browser(), &is_other_running);

@@ -17,7 +17,8 @@ use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
 use crate::widgets::{ByIdentity, goals, use_watch};
 use draw::wording::format_minutes;
-use frame::{GoalView, Lesson};
+use host_query::GoalView;
+use lesson_data::Lesson;
 use practice::{Attempt, Task, TaskAttempt};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -164,7 +165,7 @@ fn render_explanation(props: &TaskProps, lesson: &Lesson) -> Html {
     let TaskProps { page, result, .. } = props;
     let lang = &AttrValue::from(lesson.language.clone());
     let Some(step) = lesson.steps.first() else { return Html::default() };
-    let check = |(at, words): (usize, &Vec<frame::Inline>)| {
+    let check = |(at, words): (usize, &Vec<lesson_data::Inline>)| {
         let check = result.checks.get(at).cloned().unwrap_or_default();
         let goal = GoalView { met: check.is_met, reason: check.reason, ..GoalView::default() };
         goals::render_goal(at, &goal, Some(render_inlines(lang, words)), lang, Html::default())

@@ -1,0 +1,80 @@
+//! A running cluster, with direct access to the files of the machine that has the console.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use actor::{Actor, Console, HostInput, HostOutput, HostQuery, HostReply, Prompt};
+use anyhow::{Context, Error, Result};
+use host::{Host, HostOptions};
+use lab::{InProcess, Lab, Micros, SessionOptions, WorldOptions};
+
+/// The lab's name for the console of its first machine, whatever that machine is called.
+pub const CONSOLE: &str = "client";
+pub const SECOND_US: Micros = 1_000_000;
+/// A cluster that has no leader after this time has failed to start.
+pub const LEADER_TIMEOUT_US: Micros = 60 * SECOND_US;
+/// The time after the first election by which all members have published their client URLs.
+pub const PUBLISH_US: Micros = SECOND_US;
+
+pub struct Session {
+    pub cluster: InProcess,
+    /// The first machine. Reading and writing its files takes no virtual time and runs no command.
+    pub host: Rc<RefCell<Host>>,
+}
+
+impl Session {
+    /// Starts a cluster and runs it until it has a leader. With `terminal`, its consoles are
+    /// interactive: programs read the lines that are entered while they run.
+    pub fn boot(options: SessionOptions, terminal: bool) -> Result<Session> {
+        let world = WorldOptions::new(options.seed);
+        let mut first = None;
+        let lab =
+            Lab::from_config(lab::LabConfig { world, ..lab::LabConfig::new(options) }, |options| {
+                let host = Rc::new(RefCell::new(Host::new(HostOptions { terminal, ..options })));
+                first.get_or_insert_with(|| host.clone());
+                Box::new(SharedHost(host))
+            })
+            .map_err(Error::msg)?;
+        let mut cluster = InProcess::new(lab);
+        cluster.run_to_first_leader(LEADER_TIMEOUT_US).map_err(Error::msg)?;
+        Ok(Session { cluster, host: first.context("the cluster has no machine")? })
+    }
+
+    /// Like [`Session::boot`], but also waits until the members have published their client URLs.
+    pub fn start(options: SessionOptions, terminal: bool) -> Result<Session> {
+        let mut session = Session::boot(options, terminal)?;
+        let leader_us = session.cluster.lab().first_leader_us().unwrap_or_default();
+        session.cluster.run_until(leader_us + PUBLISH_US);
+        Ok(session)
+    }
+}
+
+/// Lets the lab own a console while [`Session`] keeps a handle to the same host.
+struct SharedHost(Rc<RefCell<Host>>);
+
+impl Actor for SharedHost {
+    type Input = HostInput;
+    type Output = HostOutput;
+
+    fn turn(&mut self, now: Micros, inputs: Vec<HostInput>) -> Vec<HostOutput> {
+        self.0.borrow_mut().turn(now, inputs)
+    }
+
+    fn next_wake(&self) -> Option<Micros> {
+        self.0.borrow().next_wake()
+    }
+}
+
+impl Console for SharedHost {
+    fn prompts(&self) -> Vec<Prompt> {
+        self.0.borrow().prompts()
+    }
+
+    fn services(&self) -> Vec<(String, String)> {
+        self.0.borrow().services()
+    }
+
+    fn ask(&self, question: HostQuery) -> HostReply {
+        self.0.borrow().ask(question)
+    }
+}

@@ -4,6 +4,7 @@
 //! Each works through a list of steps, one call at a time, and retries until it gets a response.
 
 use bytes::Bytes;
+use lab::Micros;
 use prost::Message;
 use proto::authpb::Permission;
 use proto::authpb::permission::Type;
@@ -15,7 +16,6 @@ use super::host::{Agent, CallEvent};
 use super::ops::{build_alarm_request, encode_message};
 use super::rng::Rng;
 use super::shared::{AgentContext, Outcome, Phase, User};
-use lab::Micros;
 
 const TIMEOUT_US: Micros = 8_000_000;
 const BACK_OFF_US: Micros = 200_000;

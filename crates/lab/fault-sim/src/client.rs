@@ -1,6 +1,7 @@
 //! One API client: it sends a request, waits for the response or a timeout, pauses, and repeats.
 
 use bytes::Bytes;
+use lab::Micros;
 use prost::Message;
 use proto::etcdserverpb::LeaseGrantResponse;
 
@@ -9,7 +10,6 @@ use super::ops::Kind;
 use super::rng::Rng;
 use super::shared::{AgentContext, Outcome, Phase, User};
 use super::swarm::Workload;
-use lab::Micros;
 
 /// Pause after something went wrong.
 const BACK_OFF_US: Micros = 100_000;

@@ -10,6 +10,7 @@
 use std::collections::VecDeque;
 
 use bytes::Bytes;
+use lab::Micros;
 use prost::Message;
 use proto::etcdserverpb::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse,
@@ -25,7 +26,6 @@ use super::host::{Agent, CallEvent};
 use super::ops::encode_message;
 use super::rng::Rng;
 use super::shared::{AgentContext, Outcome, Phase, User};
-use lab::Micros;
 
 /// The load never writes here, as its ranges start at `k/`.
 const LOCK: &[u8] = b"a/lock";

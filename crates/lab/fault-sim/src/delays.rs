@@ -5,11 +5,11 @@
 //! messages, it is paused, or both.
 
 use cluster::{Delay, DelayKind, Trigger, World};
+use lab::Micros;
 use primitives::MessageKind;
 
 use super::SimOptions;
 use super::rng::Rng;
-use lab::Micros;
 
 /// The share of runs that have delays. The others are calm enough for more membership changes.
 const RUNS_PERCENT: u64 = 60;

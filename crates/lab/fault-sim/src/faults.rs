@@ -1,13 +1,13 @@
 //! The faults of a run, generated in advance: crashes, stops, pauses, partitions and disk faults,
 //! each with its repair.
 
+use lab::Micros;
 use session_input::{Action, DiskFault, ProcessAction};
 
 use super::SimOptions;
 use super::operator::Task;
 use super::rng::Rng;
 use super::swarm::SwarmConfig;
-use lab::Micros;
 
 /// Time for a member to finish a graceful stop.
 const ROT_AFTER_US: Micros = 2_000_000;

@@ -4,6 +4,9 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use cluster::{Actor, HostInput, HostOutput};
+use lab::ClientReport;
+use lab::Micros;
+use lab::SimulatedClients;
 use proto::Status;
 
 use super::ops::Kind;
@@ -11,9 +14,6 @@ use super::rng::Rng;
 use super::shared::{AgentContext, Phase, SharedState};
 use super::swarm::Workload;
 use super::{admin, client, contender, lease_holder, liveness, operator, v2, watcher};
-use lab::ClientReport;
-use lab::Micros;
-use lab::SimulatedClients;
 
 /// An event on a call or stream.
 #[derive(Clone, Debug)]

@@ -1,9 +1,9 @@
 //! Where the members of a run are hosted, and how their processes are managed.
 
+use lab::{InProcess, Lab, Micros};
 use member::MemberInfo;
 
 use super::faults::Fault;
-use lab::{InProcess, Lab, Micros};
 
 pub(crate) trait Hosting {
     /// Where clients find the first members.

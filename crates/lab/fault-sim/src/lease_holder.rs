@@ -2,6 +2,7 @@
 //! a stream (reconnecting if that breaks), and then revokes it or lets it expire.
 
 use bytes::Bytes;
+use lab::Micros;
 use prost::Message;
 use proto::etcdserverpb::{
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse,
@@ -13,7 +14,6 @@ use super::host::{Agent, CallEvent};
 use super::ops::encode_message;
 use super::rng::Rng;
 use super::shared::{AgentContext, Outcome, Phase, User};
-use lab::Micros;
 
 const TIMEOUT_US: Micros = 8_000_000;
 const BACK_OFF_US: Micros = 200_000;

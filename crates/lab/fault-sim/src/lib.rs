@@ -28,12 +28,12 @@ mod watcher;
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster::{DiskTally, EventCounts, InjectedBug};
+use lab::OpCount;
+use lab::{InProcess, Micros, RecordedInput, SessionInput, SessionLog};
 use member::MemberInfo;
 
 use delays::Delays;
 use hosting::Hosting;
-use lab::OpCount;
-use lab::{InProcess, Micros, RecordedInput, SessionInput, SessionLog};
 use machines::Machines;
 use operator::Task;
 use processes::Processes;

@@ -1,6 +1,7 @@
 //! The final liveness check: once all faults are repaired, every voter must accept a put and answer
 //! a linearizable read, and the puts must reach the watch on all keys.
 
+use lab::Micros;
 use prost::Message;
 use proto::etcdserverpb::{PutRequest, PutResponse, RangeRequest};
 use proto::{error, method};
@@ -9,7 +10,6 @@ use super::host::{Agent, CallEvent};
 use super::ops::encode_message;
 use super::rng::Rng;
 use super::shared::{AgentContext, Outcome, Phase, SharedState, User};
-use lab::Micros;
 
 const TIMEOUT_US: Micros = 3_000_000;
 const BACK_OFF_US: Micros = 200_000;

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use lab::{InProcess, Lab, Micros};
 use member::MemberInfo;
 use session_input::{Action, DiskFault, MachineOptions, ProcessAction, SessionOptions};
 
@@ -13,7 +14,6 @@ use super::hosting::Hosting;
 use super::rng::Rng;
 use super::swarm::SwarmConfig;
 use super::{KILL_JOINER_PERCENT, SimOptions, actor_of};
-use lab::{InProcess, Lab, Micros};
 
 /// Machines without a member at first.
 const SPARE_MACHINES: u32 = 2;

@@ -7,6 +7,7 @@
 
 use std::collections::BTreeSet;
 
+use lab::Micros;
 use proto::etcdserverpb::{
     Member, MemberAddRequest, MemberListRequest, MemberPromoteRequest, MemberRemoveRequest,
     MemberUpdateRequest,
@@ -18,7 +19,6 @@ use super::machines::MemberMachine;
 use super::ops::encode_message;
 use super::rng::Rng;
 use super::shared::{AgentContext, Outcome, Phase, SharedState, User};
-use lab::Micros;
 
 /// Members that are added in one run at most.
 const ADDITIONS_MAX: u32 = 8;

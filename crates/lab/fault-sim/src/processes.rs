@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use lab::EPOCH_US;
+use lab::{InProcess, Lab};
 use member::{MemberConfig, MemberInfo, PeerConfig, Profile};
 use session_input::{Action, DiskFault, ProcessAction};
 
@@ -10,8 +12,6 @@ use super::hosting::Hosting;
 use super::rng::Rng;
 use super::swarm::SwarmConfig;
 use super::{KILL_JOINER_PERCENT, actor_of};
-use lab::EPOCH_US;
-use lab::{InProcess, Lab};
 
 pub(crate) struct Processes {
     flags: MemberConfig,

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use cluster::HostOutput;
+use lab::{ClientReport, OpCount};
 use prost::Message;
 use proto::etcdserverpb::{Member, MemberListResponse};
 use proto::{Metadata, Status, error};
@@ -13,7 +14,6 @@ use super::machines::MemberMachine;
 use super::operator::Task;
 use super::rng::Rng;
 use super::swarm::Workload;
-use lab::{ClientReport, OpCount};
 
 /// Leases remembered for puts and the like.
 const LEASES_MAX: usize = 12;

@@ -2,13 +2,13 @@
 //! rarely add up to. Most runs have none.
 
 use cluster::{ActorId, Delay, DelayKind, World};
+use lab::Micros;
 use session_input::{Action, DiskFault, ProcessAction};
 
 use super::SimOptions;
 use super::operator::Task;
 use super::rng::Rng;
 use super::swarm::SwarmConfig;
-use lab::Micros;
 
 const RUNS_PERCENT: u64 = 35;
 /// A slow disk is made slow again this often, because the repairs of other faults heal it.

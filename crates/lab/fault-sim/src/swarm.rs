@@ -2,6 +2,7 @@
 //! so that rare combinations occur and one kind of fault cannot mask another.
 
 use cluster::{InjectedBug, NetworkOptions, WorldOptions};
+use lab::{InProcess, Lab, LabConfig};
 use member::{AutoCompaction, MemberConfig};
 use session_input::SessionOptions;
 
@@ -9,7 +10,6 @@ use super::machines::MemberMachine;
 use super::operator::Task;
 use super::ops::Kind;
 use super::rng::Rng;
-use lab::{InProcess, Lab, LabConfig};
 
 /// All settings generated before a run.
 #[derive(Clone, Debug)]

@@ -3,13 +3,13 @@
 //! another began must have the lower index.
 
 use history::linearizable::{Model, Operation, Verdict, check};
+use lab::Micros;
 use prost::Message;
 use proto::http::{Header, METHOD, Request, Response};
 
 use super::host::{Agent, CallEvent};
 use super::rng::Rng;
 use super::shared::{AgentContext, Outcome, Phase, User};
-use lab::Micros;
 
 const BACK_OFF_US: Micros = 100_000;
 /// Budget of the linearizability check, in model steps.

@@ -1,6 +1,7 @@
 //! A client with a stream of watches. They start at past, current or future revisions, some are
 //! cancelled, and when the stream breaks they resume on another member.
 
+use lab::Micros;
 use prost::Message;
 use proto::etcdserverpb::watch_create_request::FilterType;
 use proto::etcdserverpb::watch_request::RequestUnion;
@@ -13,7 +14,6 @@ use super::host::{Agent, CallEvent};
 use super::ops::{random_key_range, random_revision};
 use super::rng::Rng;
 use super::shared::{AgentContext, Outcome, Phase, SharedState, User};
-use lab::Micros;
 
 const BACK_OFF_US: Micros = 200_000;
 const WATCHES_MAX: usize = 4;

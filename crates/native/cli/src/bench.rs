@@ -6,10 +6,10 @@ use std::time::Instant;
 
 use anyhow::{Error, Result};
 use lab::{InProcess, LOAD_VALUE_BYTES, Lab, Load, LoadKind, SessionOptions};
+use prover::session::LEADER_TIMEOUT_US;
 
 use crate::args::OptionKind;
 use crate::output::{Progress, outln};
-use prover::session::LEADER_TIMEOUT_US;
 
 /// The number of revisions whose memory use is measured.
 const REVISIONS: u64 = 100_000;

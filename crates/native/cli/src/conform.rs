@@ -5,11 +5,11 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
+use clap::ValueHint;
 use prover::recordings::{CaseOutcome, known_difference, run_case};
 
 use crate::args::OptionKind;
 use crate::output::{Progress, out, outln};
-use clap::ValueHint;
 
 /// The cases that are known to differ, one per line, each with the reason.
 const KNOWN_DIFFERENCES: &str = include_str!("../../../../tests/conformance/known-differences.txt");

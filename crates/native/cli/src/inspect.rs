@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Error, Result, bail};
 use apimachinery::recovery::{ENCRYPTED_PREFIX, Recovered, is_secret};
+use clap::{ArgGroup, value_parser};
 use draw::snapshot;
 use draw::wording::{ellipsise, format_bytes};
 use inspect::{Database, KeyDigest, MemoryFile, Source, UNPACKED_BYTES_MAX};
@@ -16,7 +17,6 @@ use primitives::Language;
 use store_report::snapshot::{Name, OpenError, Summary};
 
 use crate::output::{Progress, errln, out, outln, write_stdout};
-use clap::{ArgGroup, value_parser};
 
 /// The file name that stands for standard input.
 const STDIN: &str = "-";

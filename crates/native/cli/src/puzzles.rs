@@ -1,17 +1,17 @@
 //! `etcd-lab puzzles`: `check` proves each puzzle file, and `ask` answers questions about drawn logs.
 
-use anyhow::{Error, Result, bail};
-use board::whiteboard::{Answers, Goal, Logs, Plan, Possibility, Violation, name};
-use serde_json::json;
 use std::path::Path;
 
+use anyhow::{Error, Result, bail};
+use board::whiteboard::{Answers, Goal, Logs, Plan, Possibility, Violation, name};
+use clap::ValueHint;
 use lab::{Lab, SessionOptions};
 use lesson::Sources;
 use prover::puzzles::prove_file;
+use serde_json::json;
 
 use crate::lessons::{describe_problem, print_unread};
 use crate::output::outln;
-use clap::ValueHint;
 
 pub(crate) const EXAMPLES: &str = "\
 A puzzle passes if its solution wins, delivering every message in order does not, and the solution

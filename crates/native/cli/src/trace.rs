@@ -1,6 +1,7 @@
 //! `etcd-lab trace`: runs one session and prints a hash of all its events.
 
 use anyhow::{Result, anyhow, bail};
+use clap::ValueHint;
 use lab::{InProcess, Lab, Micros, Script};
 use session_format::{
     DecodeOutcome, DecodeProblem, INPUTS_MAX, Limit, MACHINES_MAX, TIME_MAX_US, file,
@@ -9,7 +10,6 @@ use session_input::SessionLog;
 
 use crate::args::{OptionKind, SESSION_ARGS, SessionArgs};
 use crate::output::{Progress, errln, outln};
-use clap::ValueHint;
 
 pub(crate) const EXAMPLES: &str = "\
 The same options and script always give the same hash.

@@ -6,13 +6,13 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use anyhow::Result;
+use clap::ValueHint;
 use live::ReadyInfo;
 use serde_json::{Value, json};
 
 use crate::args::{ClusterArgs, OptionKind};
 use crate::output::{errln, outln};
 use crate::page::Page;
-use clap::ValueHint;
 
 pub(crate) const EXAMPLES: &str = "\
 The data is lost at the end. It is for learning and tests, not for production.

@@ -4,11 +4,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lab::OpCount;
+use lab::{Lab, Micros};
+
 use super::super::rng::Rng;
 use super::control_plane::ControlPlane;
 use super::users::TIMEOUT_US;
-use lab::OpCount;
-use lab::{Lab, Micros};
 
 const EDITORS: u64 = 3;
 const NOTES: usize = 2;

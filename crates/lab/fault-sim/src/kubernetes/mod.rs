@@ -18,6 +18,7 @@ mod users;
 
 use std::collections::BTreeMap;
 
+use lab::{LabEvent, Micros};
 use lesson_data::Scene;
 use session_input::SessionOptions;
 
@@ -30,7 +31,6 @@ use super::{AFTER_HEALING_US, Driver, SimOptions, SimReport, faults};
 use checks::KeyRevisions;
 use concurrent_updates::Editors;
 use control_plane::ControlPlane;
-use lab::{LabEvent, Micros};
 use nodes::Nodes;
 use users::Users;
 

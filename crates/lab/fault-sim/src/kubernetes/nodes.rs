@@ -2,6 +2,7 @@
 //!
 //! Programs are killed and nodes are partitioned. Restarts are left to the kubelets and systemd.
 
+use lab::{InProcess, Lab};
 use lesson_data::Scene;
 use session_input::Action;
 
@@ -10,7 +11,6 @@ use super::super::hosting::Hosting;
 use super::super::rng::Rng;
 use super::super::{MemberInfo, SimOptions};
 use super::control_plane::{ControlPlane, ScheduledLine};
-use lab::{InProcess, Lab};
 
 const CERTIFICATES: &str = "--cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt \
                             --key=/etc/kubernetes/pki/etcd/server.key";

@@ -6,11 +6,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lab::OpCount;
+use lab::{Lab, Micros};
+
 use super::super::rng::Rng;
 use super::checks::{Object, find_unreconciled, value_json_path};
 use super::control_plane::ControlPlane;
-use lab::OpCount;
-use lab::{Lab, Micros};
 
 /// Timeout for a command.
 pub(super) const TIMEOUT_US: Micros = 70_000_000;

@@ -6,13 +6,13 @@ mod practise;
 use std::path::Path;
 
 use anyhow::{Context, Error, Result, anyhow, bail};
+use clap::ValueHint;
 use drills::Pattern;
 use prover::drills::coverage::Coverage;
 
 use crate::args::OptionKind;
 use crate::lessons::{describe_problem, describe_unread};
 use crate::output::{errln, outln};
-use clap::ValueHint;
 
 pub(crate) const EXAMPLES: &str = "\
 Examples:

@@ -2,12 +2,12 @@
 //! state of the goals. It lets an author explore a step without a browser.
 
 use anyhow::{Context, Error, Result, bail};
+use clap::ValueHint;
 use host_query::GoalView;
+use prover::lessons::try_step;
 
 use crate::args::OptionKind;
 use crate::output::outln;
-use clap::ValueHint;
-use prover::lessons::try_step;
 
 pub(crate) const EXAMPLES: &str = "\
 The script is read from standard input and entered line by line. The goals then have the step's

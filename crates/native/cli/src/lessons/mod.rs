@@ -10,14 +10,14 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 
 use anyhow::{Context, Result};
+use clap::ValueHint;
 use lesson::{Problem, Sources, Unread};
+use prover::Depth;
 
 use crate::output::{count, outln};
 use crate::scenes;
 pub(crate) use check::check_for_export;
 use check::{Scope, check_course};
-use clap::ValueHint;
-use prover::Depth;
 
 const BUILT_IN_INDEX: &str = include_str!("../../../../../lessons/index.toml");
 

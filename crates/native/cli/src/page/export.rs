@@ -9,11 +9,11 @@ use std::io::ErrorKind;
 use std::path::{Component, Path};
 
 use anyhow::{Context, Result, anyhow, bail};
+use clap::ValueHint;
 
 use super::{INDEX, Page, PageArgs, SERVICE_WORKER};
 use crate::lessons::check_for_export;
 use crate::output::{errln, outln};
-use clap::ValueHint;
 
 const FILE_LIST: &str = "etcd-lab-export.txt";
 const FILE_LIST_HEADER: &str = "# Written by `etcd-lab export`, which replaces these files:\n";

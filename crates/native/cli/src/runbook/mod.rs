@@ -6,28 +6,18 @@ mod report;
 
 use std::time::Duration;
 
-use anyhow::{Error, Result, bail};
+use anyhow::{Error, Result};
+use clap::{ArgAction, ValueHint};
 use lab::Micros;
-use runbook::{
-    Block, Comparison, Input, Machine, Options, ParsedBlock, Runner, Skip, Step, classify,
-    find_blocks, find_separate_sample, parse,
-};
+use prover::runbooks::{Driver, FileRun, Plan, run_file};
+use prover::session::Session;
+use runbook::{Block, Machine, Options, Runner, find_blocks};
 use session_input::MachineOptions;
 
 use crate::args::{OptionKind, SESSION_ARGS, SessionArgs};
 use crate::output::{Progress, outln};
 use crate::scenes;
-use clap::{ArgAction, ValueHint};
-use prover::runbooks::{Driver, Records};
-use prover::session::{SECOND_US, Session};
 use report::Report;
-
-const SETUP_BLOCK: u32 = 0;
-/// The pause after a block that starts members. They elect a leader, and accept membership changes
-/// after five seconds.
-const SERVER_START_US: Micros = 8 * SECOND_US;
-/// How long streams may take after the last block to print their samples.
-const STREAM_TIMEOUT_US: Micros = 60 * SECOND_US;
 
 pub(crate) const EXAMPLES: &str = "\
 Each file gets a new cluster. The exit status is 1 if a command fails, if its sample output
@@ -92,29 +82,6 @@ struct Totals {
     empty_files: usize,
 }
 
-/// What is done with a block.
-enum Plan {
-    Run(ParsedBlock),
-    /// It is the sample output of the block before it.
-    Sample,
-    /// With the reason.
-    Skip(String),
-}
-
-impl Plan {
-    fn commands(&self) -> Option<&ParsedBlock> {
-        if let Plan::Run(parsed) = self { Some(parsed) } else { None }
-    }
-}
-
-/// The plan and the results of one file.
-struct FileRun {
-    plans: Vec<Plan>,
-    /// By the blocks' numbers, from 1.
-    records: Records,
-    comparison: Comparison,
-}
-
 pub(crate) fn run(args: &Args) -> Result<u8> {
     let mut totals = Totals::default();
     for file in &args.files {
@@ -146,35 +113,6 @@ pub(crate) fn run(args: &Args) -> Result<u8> {
     Ok(u8::from(totals.failed + totals.empty_files > 0))
 }
 
-fn plan_blocks(markdown: &str, blocks: &[Block], driver: &Driver) -> Vec<Plan> {
-    let mut plans = Vec::new();
-    for (at, block) in blocks.iter().enumerate() {
-        let plan = match classify(&block.language, &block.text, driver.definitions()) {
-            _ if block.is_excluded => Plan::Skip("excluded by a comment".into()),
-            _ if block.is_misplaced => {
-                Plan::Skip("Markdown does not allow a fence here; check its indentation".into())
-            }
-            Ok(()) => Plan::Run(parse(&block.text, driver.definitions())),
-            Err(skip @ (Skip::SyntaxSummary { line } | Skip::UnitFile { line })) => {
-                Plan::Skip(format!("{skip}, because of line {}", block.text_line + line))
-            }
-            Err(skip) => {
-                if let Some(Plan::Run(above)) = plans.last_mut()
-                    && let Some(step) = above.steps.last_mut().filter(|it| it.sample.is_empty())
-                    && let Some(sample) = find_separate_sample(markdown, &blocks[at - 1], block)
-                {
-                    step.sample = sample;
-                    Plan::Sample
-                } else {
-                    Plan::Skip(skip.to_string())
-                }
-            }
-        };
-        plans.push(plan);
-    }
-    plans
-}
-
 fn start_session(args: &Args) -> Result<Driver> {
     let scene = args.scene.as_deref();
     let mut options = Options {
@@ -203,44 +141,9 @@ fn start_session(args: &Args) -> Result<Driver> {
 
 fn run_blocks(args: &Args, markdown: &str, blocks: &[Block]) -> Result<FileRun> {
     let progress = Progress::spinner("Setting up");
-    let timeout_us = args.timeout_us;
-
-    let mut driver = start_session(args)?;
-    let start = Input::Setup { block: SETUP_BLOCK };
-    driver.run_block(SETUP_BLOCK, start, timeout_us.max(STREAM_TIMEOUT_US))?;
-    let setup = &driver.records[&SETUP_BLOCK];
-    if let Some(step) = setup.steps.values().find(|step| step.failure.is_some()) {
-        bail!("the set-up failed: {}\n{}", step.text, step.output.trim_end());
-    } else if setup.timeout.is_some() {
-        bail!("the set-up did not end");
-    }
-    let is_shell =
-        |it: &&Block| classify(&it.language, "", driver.definitions()) != Err(Skip::OtherLanguage);
-    let texts = blocks.iter().filter(|it| !it.is_excluded).filter(is_shell);
-    driver.send(Input::Document { text: texts.flat_map(|it| [&it.text, "\n"]).collect() })?;
-    let plans = plan_blocks(markdown, blocks, &driver);
-    let mut comparison = Comparison::default();
-    comparison.learn(args.setup.as_deref().unwrap_or_default());
-    for step in plans.iter().filter_map(Plan::commands).flat_map(|it| &it.steps) {
-        comparison.learn(&format!("{}\n{}", step.text, step.txn_input.concat().join("\n")));
-    }
-    let numbered = blocks.iter().zip(&plans).zip(1..);
-    let runnable =
-        numbered.filter_map(|((block, plan), id)| Some((block, &plan.commands()?.steps, id)));
-    for (block, steps, id) in runnable.clone() {
-        progress.set_message(format_args!("Running the block at line {}", block.line));
-        driver.run_block(id, Input::Run { block: id, text: block.text.clone() }, timeout_us)?;
-        if steps.iter().any(Step::starts_server) {
-            driver.run_until(SERVER_START_US, |_| false)?;
-        }
-    }
-    // A stream that cannot connect takes some seconds to fail.
-    driver.run_until(SERVER_START_US, |records| records.values().all(|it| it.has_ended))?;
-    for (_, steps, id) in runnable {
-        driver.run_until(STREAM_TIMEOUT_US, |records| {
-            records[&id].has_ended
-                || records[&id].find_contradictions(steps, &comparison).is_empty()
-        })?;
-    }
-    Ok(FileRun { plans, records: driver.records, comparison })
+    let show = |block: &Block| {
+        progress.set_message(format_args!("Running the block at line {}", block.line))
+    };
+    let setup = args.setup.as_deref().unwrap_or_default();
+    run_file(start_session(args)?, markdown, blocks, setup, args.timeout_us, show)
 }

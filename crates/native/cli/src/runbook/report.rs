@@ -1,10 +1,10 @@
 //! Prints the result of one block.
 
 use anyhow::Result;
+use prover::runbooks::{BlockRecord, Timeout};
 use runbook::{Block, Comparison, Line, Note, ParsedBlock, Reason, Role, shows_failure};
 
 use crate::output::{count, out};
-use prover::runbooks::{BlockRecord, Timeout};
 
 /// Of a command's output, unless `--verbose` is given.
 const SHOWN_LINES_MAX: usize = 200;

@@ -6,9 +6,9 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Error, Result, anyhow, bail};
+use prover::session::{CONSOLE, Session};
 
 use crate::output::errln;
-use prover::session::{CONSOLE, Session};
 
 pub(super) struct Copies {
     /// The lab path and contents of each file to copy in.

@@ -11,13 +11,13 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail};
 use lab::{InProcess, LabEvent, Micros, SessionInput, SessionOptions};
+use prover::session::{CONSOLE, SECOND_US, Session};
 
 use super::copy::Copies;
 use super::keyboard::{Input, Keyboard, RawMode};
 use super::prompt::LineEditor;
 use super::{CommandSpinner, Downloads, editor, print_output};
 use crate::output::{self, errln, out, outln};
-use prover::session::{CONSOLE, SECOND_US, Session};
 
 /// How long after the last input a command runs as fast as possible, in virtual time.
 const FAST_US: Micros = 60 * SECOND_US;

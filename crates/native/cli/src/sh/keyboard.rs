@@ -11,7 +11,6 @@ use std::time::Duration;
 use anyhow::Result;
 
 use crate::output;
-
 pub(super) use raw::RawMode;
 
 const CTRL_C: u8 = 0x03;

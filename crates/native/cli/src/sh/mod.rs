@@ -17,19 +17,19 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use anyhow::{Error, Result, anyhow, bail};
+use clap::ValueHint;
 use host::lang::{Continuation, ParsedInput, parse_partial};
 use lab::{InProcess, LabEvent, Micros};
 use posix::limits;
+use prover::session::{CONSOLE, SECOND_US, Session};
 
 use crate::args::{SESSION_ARGS, SessionArgs};
 use crate::output::{self, Progress, errln};
 use crate::scenes;
-use clap::ValueHint;
 use copy::Copies;
 pub(crate) use download::Downloads;
 pub(crate) use interactive::LineSource;
 pub(crate) use keyboard::Input;
-use prover::session::{CONSOLE, SECOND_US, Session};
 
 /// A script is stopped after this much virtual time.
 const SCRIPT_TIMEOUT_US: Micros = limits::SCRIPT_HOURS.max as Micros * 3_600 * SECOND_US;

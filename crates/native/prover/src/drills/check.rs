@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::drills::{attempt_drill, begin_drill, format_unmet_goals};
 use drills::Pattern;
 use host_query::Drill;
 use lab::{InProcess, Lab, Micros};
@@ -13,6 +12,7 @@ use session_input::PROFILES_COMPARED;
 
 use super::LINE_US_MAX;
 use crate::Depth;
+use crate::drills::{attempt_drill, begin_drill, format_unmet_goals};
 use crate::mutations::{Setting, mutate};
 use crate::session::{LEADER_TIMEOUT_US, SECOND_US};
 use crate::{fork, start_script};

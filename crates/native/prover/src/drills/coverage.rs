@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::drills::{attempt_drill, begin_drill};
 use drills::Pattern;
 use etcdctl::outline::{self, Api};
 use host_query::{ClientEvent, ClientEventKind, Drill};
@@ -12,6 +11,7 @@ use proto::Profile;
 use session_input::PROFILES;
 
 use super::LINE_US_MAX;
+use crate::drills::{attempt_drill, begin_drill};
 
 const API_VARIABLE: &str = "ETCDCTL_API";
 

@@ -3,13 +3,12 @@
 pub mod check;
 pub mod coverage;
 
-use etcdctl::outline::Api;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use drills::Pattern;
+use etcdctl::outline::Api;
 use host_query::{Drill, StepEvaluation};
-
 use lab::{InProcess, Lab, Micros};
 
 /// Timeout for the set-up, in virtual time.

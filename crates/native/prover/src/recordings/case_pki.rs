@@ -8,10 +8,9 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use lab::EPOCH_US;
 use member::TlsInfo;
 use pki::{Certificate, Issuer, PrivateKey, Subject, Usage, issue, pem};
-
-use lab::EPOCH_US;
 
 const DAY_S: i64 = 86_400;
 

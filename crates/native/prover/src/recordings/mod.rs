@@ -11,12 +11,12 @@ use bytes::Bytes;
 use cluster::HostOptions;
 use host::transcript::{self, Case};
 use host::{EtcdFlags, Host};
+use lab::{InProcess, Lab, Micros, SessionOptions};
 use member::MemberConfig;
 use proto::Profile;
 use session_input::MachineOptions;
 
 use case_pki::CasePki;
-use lab::{InProcess, Lab, Micros, SessionOptions};
 
 /// A command may take this much virtual time.
 const COMMAND_US_MAX: Micros = 600_000_000;

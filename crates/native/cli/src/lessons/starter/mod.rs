@@ -4,9 +4,9 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
+use clap::ValueHint;
 
 use crate::output::outln;
-use clap::ValueHint;
 
 const FILES: [(&str, &str); 3] = [
     ("index.toml", include_str!("index.toml")),

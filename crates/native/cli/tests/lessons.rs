@@ -433,6 +433,20 @@ fn passes(id: &str, script: &str) -> bool {
     code == 0
 }
 
+/// The pauses move the spike against the leader's check of its quorum.
+#[test]
+fn the_tuned_leader_of_h7_survives_a_short_spike_at_any_moment() {
+    let dir = TempDir::new("spikes");
+    dir.write(
+        "script",
+        "for n in $(seq 15); do sleep 0.$((n * 37 % 90 + 10)); sh stall.sh 3; done",
+    );
+    let input = std::fs::File::open(dir.0.join("script")).expect("it was written");
+    let mut attempt = etcd_lab(&["lessons", "try", "h7", "--step", "failover"]);
+    let (_, text, errors) = run(attempt.arg(lessons_dir()).stdin(input));
+    assert_eq!(text.matches("was not replaced within 3 s").count(), 15, "{text}{errors}");
+}
+
 #[test]
 fn a_task_is_graded_once_it_has_settled_after_its_last_command() {
     let task = "exams/cka/quota";

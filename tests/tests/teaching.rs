@@ -152,7 +152,7 @@ fn a_hundred_dropped_files_make_a_table_and_bad_ones_are_named() {
     let script = "(async () => {
         const [codes, mail] = [args[0].trim().split('\\n'), args[1]];
         const altered = codes[1].replace(/(.{50})(.)/, (_, head, it) => head + (it == 'A' ? 'B' : 'A'));
-        const bad = [codes[0], altered, codes[2].slice(0, 60), 'Hello', new Uint8Array(3 << 20), mail];
+        const bad = [codes[0], altered, codes[2].slice(0, 60), new Uint8Array(3 << 20), codes[3].padEnd(3 << 20), mail];
         const dataTransfer = new DataTransfer();
         [...codes, ...bad].forEach((it, at) => dataTransfer.items.add(new File([it], at + '.txt')));
         const drop = () => new DragEvent('drop', {dataTransfer, bubbles: true, cancelable: true});

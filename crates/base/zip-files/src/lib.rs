@@ -13,6 +13,8 @@ use rawzip::{
 
 /// The permissions of an ordinary file.
 pub const FILE_MODE: u32 = 0o644;
+/// `S_IFREG`. Without it, pip ignores the permissions.
+const REGULAR_FILE: u32 = 0o100_000;
 /// 1 January 1980, the earliest date of the format.
 const MODIFIED_S: i64 = 315_532_800;
 const COMPRESSION_LEVEL: u8 = 6;
@@ -103,7 +105,7 @@ pub fn write<'f>(files: impl IntoIterator<Item = (&'f str, &'f [u8], u32)>) -> V
                 .new_file(path)
                 .compression_method(CompressionMethod::DEFLATE)
                 .last_modified(UtcDateTime::from_unix(MODIFIED_S))
-                .unix_permissions(mode)
+                .unix_permissions(REGULAR_FILE | mode)
                 .start()?;
             entry.write_all(&compress_to_vec(bytes, COMPRESSION_LEVEL))?;
             entry.finish(DataDescriptorOutput::new(rawzip::crc32(bytes), bytes.len() as u64))?;
@@ -125,6 +127,14 @@ mod tests {
         let archive = Archive::open(&bytes).unwrap();
         let read = archive.files().flatten().map(|it| (it.path.clone(), it.unpack().unwrap()));
         assert_eq!(Vec::from_iter(read), files.map(|(path, bytes)| (path.into(), bytes.into())));
+    }
+
+    #[test]
+    fn a_program_is_stored_as_a_regular_file_that_can_be_run() {
+        let bytes = write([("program", &b""[..], 0o755)]);
+        let archive = Archive::open(&bytes).unwrap();
+        let file = archive.files().next().unwrap().unwrap();
+        assert_eq!(file.header.external_attributes() >> 16, 0o100_755);
     }
 
     #[test]

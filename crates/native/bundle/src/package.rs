@@ -193,7 +193,7 @@ mod tests {
                     .entries()
                     .flatten()
                     .find(|it| it.file_path().as_bytes() == name.as_bytes());
-                entry.map(|it| it.mode().value())
+                entry.map(|it| it.external_attributes() >> 16)
             };
             let script = format!("etcd_lab-{VERSION}.data/scripts/{}", platform.program_name());
             assert_eq!(mode(script), Some(0o100755));

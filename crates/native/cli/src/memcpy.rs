@@ -1,7 +1,7 @@
 //! Short copies for the static Linux program, whose build script has the linker wrap `memcpy`.
 //!
-//! musl always uses `rep movsq`, which is so slow to start that it takes a fifth of a busy server's
-//! time. This is assembly because compiled code may itself call `memcpy`.
+//! musl always uses `rep movsq`, which is so slow to start that it costs a busy server 13 to 18 %
+//! of its throughput. This is assembly because compiled code may itself call `memcpy`.
 
 /// Copies up to 1 KiB in pieces of 16, 4 or 1 bytes. The last piece may overlap the one before it.
 #[unsafe(naked)]

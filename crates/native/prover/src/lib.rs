@@ -18,6 +18,6 @@ mod start_script;
 pub enum Depth {
     AllWays,
     SolutionOnly,
-    /// The solution and its [mutations](crate::mutations).
+    /// The solution and its [mutations].
     Mutations,
 }

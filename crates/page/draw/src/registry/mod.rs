@@ -1,7 +1,8 @@
 //! Views of Kubernetes' data in etcd.
 //!
 //! [`explorer`], [`paths`], [`squares`], [`treemap`] and [`value`] show a set of keys from any source. [`writes`],
-//! [`causes`], [`follow`], [`closeup`] and [`clients`] show the API servers' reports ([`kube_report`]).
+//! [`causes`], [`follow`], [`closeup`] and [`clients`] show the API servers' reports
+//! ([`world_view::kubernetes`]).
 
 pub mod causes;
 pub mod clients;

@@ -28,7 +28,7 @@ pub struct KeyChanges<'a> {
 }
 
 impl<'a> KeyChanges<'a> {
-    /// Both lists are answers to [`super::key_query`].
+    /// Both lists are answers to [`lesson_data::story::key_query`].
     pub fn new(scene: &Scene, before: &'a [PairView], now: &'a [PairView]) -> KeyChanges<'a> {
         // A key that is listed twice has its value the second time.
         let [before, now] = [before, now].map(|pairs| {

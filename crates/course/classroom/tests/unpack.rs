@@ -237,6 +237,13 @@ fn mails_are_read_alone_in_a_mailbox_and_pasted_together() {
 }
 
 #[test]
+fn an_attachment_after_a_mail_that_was_forwarded_twice_is_read() {
+    let twice = forward(&forward(&attachment("a", code("Al").as_bytes())));
+    let mail = multipart("mixed", "b", &[twice, attachment("b", code("Bo").as_bytes())]);
+    assert_eq!(read(mail), ["f/a: Al", "f/b: Bo"]);
+}
+
+#[test]
 fn nesting_is_limited() {
     let nest = |levels| (0..levels).fold(code("Al").into_bytes(), |it, _| zip(&[("z", &it)]));
     let path = format!("f{}", "/z".repeat(DEPTH_MAX));

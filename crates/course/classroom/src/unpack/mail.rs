@@ -1,7 +1,8 @@
 //! Reads MIME mails (RFC 2045 and 2046) and mailboxes in the mbox format.
 //!
-//! Crate `mail-parser` decodes the header fields and the bodies. Its `MessageParser` is not used,
-//! because it has no limit on the depth: 5,000 nested mails in 213 KB of base64 take it 800 MB.
+//! Crate `mail-parser` decodes the header fields and the bodies. Its `MessageParser` (0.11) would
+//! change the results: it loses every attachment after a mail that was forwarded twice. It also has
+//! no limit on the depth, so that 5,000 nested mails in 213 KB of base64 take it 800 MB.
 
 use std::borrow::Cow;
 

@@ -1,5 +1,8 @@
 //! Benchmark loads, shared by the lab and the comparison with real etcd.
 
+use std::num::NonZeroU32;
+use std::str::FromStr;
+
 use serde::{Deserialize, Serialize};
 
 /// A kind of load. All values have 256 bytes.
@@ -16,6 +19,15 @@ pub enum LoadKind {
     Txn,
     /// A thousand watchers of one key over a dozen streams. Counts the events delivered.
     Watch,
+}
+
+impl FromStr for LoadKind {
+    type Err = String;
+
+    fn from_str(word: &str) -> Result<LoadKind, String> {
+        let known = || LoadKind::ALL.map(LoadKind::as_str).join(", ");
+        LoadKind::parse(word).ok_or_else(|| format!("a load is one of {}", known()))
+    }
 }
 
 impl LoadKind {
@@ -45,20 +57,9 @@ impl LoadKind {
         LoadKind::ALL.into_iter().flat_map(each).collect()
     }
 
-    /// The loads selected by a benchmark's arguments: all of them without arguments, or one such as
-    /// `put 100`.
-    ///
-    /// # Errors
-    /// A usage message if the arguments are invalid.
-    pub fn chosen(arguments: &[String]) -> Result<Vec<(LoadKind, u32)>, String> {
-        let named = match arguments {
-            [] => return Ok(LoadKind::table()),
-            [kind, in_flight] => LoadKind::parse(kind).zip(in_flight.parse().ok()),
-            _ => None,
-        };
-        let known = LoadKind::ALL.map(LoadKind::as_str).join(", ");
-        let error = || format!("a load is one of {known} and a number above 0, as in 'put 100'");
-        named.filter(|(_, in_flight)| *in_flight > 0).map(|load| vec![load]).ok_or_else(error)
+    /// The load that a benchmark's arguments select, or else all of them.
+    pub fn chosen(load: Option<(LoadKind, NonZeroU32)>) -> Vec<(LoadKind, u32)> {
+        load.map_or_else(LoadKind::table, |(kind, in_flight)| vec![(kind, in_flight.get())])
     }
 
     /// How many requests a benchmark keeps in flight; for watches, how many puts of their key.

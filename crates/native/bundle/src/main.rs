@@ -1,17 +1,34 @@
 //! The bundler program, which `cargo xtask` runs once the Wasm modules are compiled.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use anyhow::{Result, bail};
+use anyhow::Result;
 use bundle::{bundle, sizes};
+use clap::Parser;
 use xtask::page::{BuildMode, SIZES};
 use xtask::toolchain::enforce_on_reference;
 use xtask::workspace::Workspace;
 
+#[derive(Parser)]
+enum Command {
+    /// Assemble the page in DIR
+    Page { purpose: BuildMode, dir: PathBuf },
+    /// Add a module that was compiled later to the page in DIR
+    Module { file: String, dir: PathBuf },
+    /// Write the packages of the page, and of the program for TARGET
+    #[cfg(feature = "release")]
+    Package {
+        page: PathBuf,
+        out: PathBuf,
+        #[arg(requires = "program")]
+        target: Option<String>,
+        program: Option<PathBuf>,
+    },
+}
+
 fn main() -> ExitCode {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    match run(&words) {
+    match run(Command::parse()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("\nerror: {error:#}");
@@ -20,23 +37,20 @@ fn main() -> ExitCode {
     }
 }
 
-fn run(words: &[String]) -> Result<()> {
-    let (purpose, dir) = match words {
+fn run(command: Command) -> Result<()> {
+    let workspace = &Workspace::find()?;
+    match command {
+        Command::Page { purpose, dir } => write_page(workspace, purpose, &dir),
+        Command::Module { file, dir } => bundle::add_deferred_module(workspace, &file, &dir),
         #[cfg(feature = "release")]
-        [word, page, out, program @ ..] if word == "package" => {
-            return write_packages(Path::new(page), Path::new(out), program);
+        Command::Package { page, out, target, program } => {
+            write_packages(&workspace.root, &page, &out, target.zip(program))
         }
-        [file, dir] if file.ends_with(".wasm") => {
-            return bundle::add_deferred_module(&Workspace::find()?, file, Path::new(dir));
-        }
-        [purpose, dir] => (purpose, dir),
-        _ => bail!(
-            "usage: bundle PURPOSE DIR | bundle MODULE.wasm DIR | bundle package DIR OUT [TARGET PROGRAM]"
-        ),
-    };
-    let Some(purpose) = BuildMode::from_name(purpose) else { bail!("unknown purpose: {purpose}") };
-    let workspace = Workspace::find()?;
-    let sizes = bundle(&workspace, purpose, Path::new(dir))?;
+    }
+}
+
+fn write_page(workspace: &Workspace, purpose: BuildMode, dir: &Path) -> Result<()> {
+    let sizes = bundle(workspace, purpose, dir)?;
     if matches!(purpose, BuildMode::Release | BuildMode::Test) {
         std::fs::write(workspace.scratch_path(SIZES), sizes::format_tsv(&sizes))?;
         println!("\n{}", sizes::format_table(&sizes));
@@ -46,12 +60,16 @@ fn run(words: &[String]) -> Result<()> {
 }
 
 #[cfg(feature = "release")]
-fn write_packages(page: &Path, out: &Path, program: &[String]) -> Result<()> {
-    let root = Workspace::find()?.root;
-    let mut packages = bundle::package::package_page(&root, page)?;
-    if let [target, path] = program {
-        let platform = xtask::package::Platform::from_target(target)?;
-        packages.extend(bundle::package::package_program(&root, platform, &std::fs::read(path)?)?);
+fn write_packages(
+    root: &Path,
+    page: &Path,
+    out: &Path,
+    program: Option<(String, PathBuf)>,
+) -> Result<()> {
+    let mut packages = bundle::package::package_page(root, page)?;
+    if let Some((target, path)) = program {
+        let platform = xtask::package::Platform::from_target(&target)?;
+        packages.extend(bundle::package::package_program(root, platform, &std::fs::read(path)?)?);
     }
     std::fs::create_dir_all(out)?;
     for (name, bytes) in packages {

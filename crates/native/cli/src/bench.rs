@@ -2,6 +2,7 @@
 //!
 //! Each result is one line, `name: value unit`, which `cargo xtask bench` parses.
 
+use std::num::NonZeroU32;
 use std::time::Instant;
 
 use anyhow::{Error, Result};
@@ -23,9 +24,9 @@ Examples:
 pub(crate) struct Args {
     /// Run only this load: put, get, serializable-get, txn or watch
     #[arg(requires = "in_flight")]
-    load: Option<String>,
+    load: Option<LoadKind>,
     /// Number of concurrent requests
-    in_flight: Option<String>,
+    in_flight: Option<NonZeroU32>,
     /// Duration of each measurement
     #[arg(long, number(), default_value_t = 2)]
     seconds: u64,
@@ -35,8 +36,8 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args) -> Result<u8> {
-    let chosen = Vec::from_iter(args.load.iter().chain(&args.in_flight).cloned());
-    let loads = LoadKind::chosen(&chosen).map_err(Error::msg)?;
+    let chosen = args.load.zip(args.in_flight);
+    let loads = LoadKind::chosen(chosen);
     let seconds = args.seconds as f64;
     let members = args.members;
 
@@ -47,9 +48,9 @@ pub(crate) fn run(args: &Args) -> Result<u8> {
     )?;
     outln!("5 ms links and disks in virtual time; no network, no fsync, no gRPC")?;
     let options = SessionOptions { members, ..SessionOptions::default() };
-    let total = loads.len() + if chosen.is_empty() { 2 } else { 0 };
+    let total = loads.len() + if chosen.is_none() { 2 } else { 0 };
     let progress = Progress::bar(total as u64, "measurements");
-    if chosen.is_empty() {
+    if chosen.is_none() {
         // Memory comes first: later, memory freed by other sessions would be reused and not counted.
         measure_memory(&options)?;
         progress.advance();

@@ -46,7 +46,7 @@ pub enum Scope<'a> {
 }
 
 /// A part of the complete run that needs no other part.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Part {
     Lints,
     Native,

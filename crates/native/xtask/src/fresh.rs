@@ -70,7 +70,8 @@ pub(crate) fn test_fresh_system(workspace: &Workspace) -> Result<()> {
 
     // The complete run has just built the page, which would be half of the work of packaging.
     let page = system.root.join("home/developer/etcd-lab/target/xtask/test");
-    let platform = package::package(workspace, &["--page", &page.to_string_lossy()])?;
+    let options = package::Options { target: None, page: Some(page.clone()) };
+    let platform = package::package(workspace, options)?;
     let platform = platform.context("this system has no packages")?;
     let archive = package::output_dir(workspace).join(platform.archive_stem() + ".tar.gz");
     fs::copy(archive, system.root.join("opt/program.tar.gz"))?;

@@ -1,45 +1,75 @@
 //! `cargo xtask`: serve, build, package, test, soak, gallery, bench, tidy, deps.
 
-use std::path::Path;
+use std::path::PathBuf;
 use std::process::ExitCode;
 
-use anyhow::{Context, Result, bail};
-use site::listen::DEFAULT_PORT;
+use anyhow::Result;
+use clap::{Args, Parser, Subcommand};
 use xtask::check::{Part, Scope};
 use xtask::page::{BuildMode, build};
-use xtask::serve::{Options, serve};
 use xtask::workspace::Workspace;
-use xtask::{bench, check, deps, package, soak, tidy, translations, upstream};
+use xtask::{bench, check, deps, gallery, package, scripts, serve};
+use xtask::{soak, tidy, translations, upstream};
 
-const USAGE: &str = "\
-usage: cargo xtask COMMAND
+/// Build, serve, test and measure etcd-lab
+#[derive(Parser)]
+#[command(name = "etcd-lab", bin_name = "cargo xtask", version)]
+enum Command {
+    /// Build the lab and serve it on http://127.0.0.1:8080
+    #[expect(rustdoc::bare_urls, reason = "the comment is the help text")]
+    Serve(serve::Options),
+    /// Write the release build into dist/, and print the size of each part
+    Build,
+    /// Package the site, and the program as an archive, a wheel and npm packages
+    Package(package::Options),
+    /// Pack the page for the program's build script
+    #[command(hide = true)]
+    Pack { file: PathBuf },
+    /// Run all checks and tests, including those in a browser
+    Test(TestScope),
+    /// Run the long checks; `soak list` names their parts
+    #[command(args_conflicts_with_subcommands = true)]
+    Soak {
+        parts: Vec<String>,
+        #[command(subcommand)]
+        with_options: Option<SoakPart>,
+    },
+    /// Check the layout of every view, or of the cases with these words, and write contact sheets
+    Gallery { words: Vec<String> },
+    /// Run these benchmarks, or all of them
+    Bench { names: Vec<String> },
+    /// Check the source rules only
+    Tidy,
+    /// Print the page's English texts as a gettext template
+    Texts,
+    /// Lint and type-check the JavaScript and Python only
+    Scripts,
+    /// Check the dependencies only; their licences, sources and bans need cargo-deny
+    Deps,
+}
 
-  serve [--port N] [--release] [--no-open]
-                 build the lab and serve it on http://127.0.0.1:8080
-  build          release build into dist/, with the size of each part
-  package [--target TRIPLE] [--page DIR]
-                 the site, and the program as an archive, a wheel and npm packages
-  test [CRATE]   all checks and tests, including those in a browser; or those of one crate
-  test --only lints|native|page
-                 one part of the complete run
-  test --changed [COMMIT]
-                 the checks and tests of the changed crates and their dependants
-  soak [PART]    the long checks; `soak list` names their parts
-  soak upstream [--suite NAME] [--pairing server|tools] [--test PATTERN] [--jobs N]
-                 a selection of etcd's own test suites: common, e2e, robustness
-  gallery [WORD...]
-                 check the layout of every view, or of the cases with these words, and write contact sheets
-  bench [NAME]   run one benchmark, or all of them
-  tidy           check the source rules only
-  texts          print the page's English texts as a gettext template
-  scripts        lint and type-check the JavaScript and Python only
-  deps           check the dependencies only; their licences, sources and bans need cargo-deny";
+#[derive(Args)]
+#[group(multiple = false)]
+struct TestScope {
+    /// Only the checks and tests of this crate
+    #[arg(value_name = "CRATE")]
+    package: Option<String>,
+    /// Only one part of the complete run
+    #[arg(long, value_name = "PART")]
+    only: Option<Part>,
+    /// Only the changed crates and their dependants
+    #[arg(long, value_name = "COMMIT")]
+    changed: Option<Option<String>>,
+}
+
+#[derive(Subcommand)]
+enum SoakPart {
+    /// Run a selection of etcd's own test suites
+    Upstream(upstream::Options),
+}
 
 fn main() -> ExitCode {
-    let words: Vec<String> =
-        std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
-    let words: Vec<&str> = words.iter().map(String::as_str).collect();
-    match run_command(&words) {
+    match run(Command::parse()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("\nerror: {error:#}");
@@ -48,111 +78,79 @@ fn main() -> ExitCode {
     }
 }
 
-fn run_command(words: &[&str]) -> Result<()> {
-    match words {
-        ["serve", options @ ..] => {
-            let options = parse_serve_options(options)?;
-            serve(&Workspace::find()?, options)
+fn run(command: Command) -> Result<()> {
+    let workspace = &Workspace::find()?;
+    match command {
+        Command::Serve(options) => serve::serve(workspace, options),
+        Command::Build => {
+            let dir = workspace.root.join("dist");
+            build(workspace, BuildMode::Release, &dir)?;
+            println!("Any static host can serve {}.", dir.display());
+            Ok(())
         }
-        ["build"] => build_release(&Workspace::find()?),
-        ["package", options @ ..] => package::package(&Workspace::find()?, options).map(drop),
-        ["pack", file] => package::pack_page(&Workspace::find()?, Path::new(file)),
-        ["test"] => check::test(&Workspace::find()?, Scope::All),
-        ["test", "--changed"] => check::test(&Workspace::find()?, Scope::Changed(None)),
-        ["test", "--changed", since] => {
-            check::test(&Workspace::find()?, Scope::Changed(Some(since)))
-        }
-        ["test", "--only", part] => {
-            let part = match *part {
-                "lints" => Part::Lints,
-                "native" => Part::Native,
-                "page" => Part::Page,
-                _ => bail!("--only takes lints, native or page, not `{part}`"),
+        Command::Package(options) => package::package(workspace, options).map(drop),
+        Command::Pack { file } => package::pack_page(workspace, &file),
+        Command::Test(TestScope { package, only, changed }) => {
+            let scope = match (&package, only, &changed) {
+                (Some(name), ..) => Scope::Crate(name),
+                (_, Some(part), _) => Scope::Only(part),
+                (.., Some(since)) => Scope::Changed(since.as_deref()),
+                _ => Scope::All,
             };
-            check::test(&Workspace::find()?, Scope::Only(part))
+            check::test(workspace, scope)
         }
-        ["test", name] if !name.starts_with('-') => {
-            check::test(&Workspace::find()?, Scope::Crate(name))
+        Command::Soak { with_options: Some(SoakPart::Upstream(options)), .. } => {
+            upstream::run_suites(workspace, options)
         }
-        ["soak", "upstream", option, ..] if option.starts_with('-') => {
-            upstream::run_suites(&Workspace::find()?, &words[2..])
-        }
-        ["soak", parts @ ..] => soak::soak(&Workspace::find()?, parts),
-        ["gallery", words @ ..] => xtask::gallery::check(&Workspace::find()?, words),
-        ["bench", names @ ..] => bench::bench(&Workspace::find()?, names),
-        ["tidy"] => tidy::check(&Workspace::find()?.root),
-        ["texts"] => {
-            let (sources, _) = tidy::read_sources(&Workspace::find()?.root)?;
+        Command::Soak { parts, .. } => soak::soak(workspace, &as_strs(&parts)),
+        Command::Gallery { words } => gallery::check(workspace, &as_strs(&words)),
+        Command::Bench { names } => bench::bench(workspace, &as_strs(&names)),
+        Command::Tidy => tidy::check(&workspace.root),
+        Command::Texts => {
+            let (sources, _) = tidy::read_sources(&workspace.root)?;
             print!("{}", translations::to_template(&translations::extract_texts(&sources)));
             Ok(())
         }
-        ["scripts"] => xtask::scripts::check(&Workspace::find()?).map(drop),
-        ["deps"] => deps::check(&Workspace::find()?.root).map(drop),
-        [] | ["help" | "--help" | "-h"] => {
-            println!("{USAGE}");
-            Ok(())
-        }
-        ["version" | "--version" | "-V"] => {
-            println!("etcd-lab {}", env!("CARGO_PKG_VERSION"));
-            Ok(())
-        }
-        other => bail!("unknown command: {}\n\n{USAGE}", other.join(" ")),
+        Command::Scripts => scripts::check(workspace).map(drop),
+        Command::Deps => deps::check(&workspace.root).map(drop),
     }
 }
 
-fn parse_serve_options(words: &[&str]) -> Result<Options> {
-    let mut options = Options { port: DEFAULT_PORT, purpose: BuildMode::Serve, open: true };
-    let mut words = words.iter();
-    while let Some(word) = words.next() {
-        let (name, value) = match word.split_once('=') {
-            Some((name, value)) => (name, Some(value)),
-            None => (*word, None),
-        };
-        match (name, value) {
-            ("--port", value) => {
-                let value = value.or_else(|| words.next().copied());
-                let value = value.context("--port needs a number")?;
-                options.port = value.parse().ok().with_context(|| {
-                    format!("--port takes a number from 0 to 65535, not `{value}`")
-                })?;
-            }
-            ("--release", None) => options.purpose = BuildMode::Release,
-            ("--no-open", None) => options.open = false,
-            _ => bail!("unknown option of serve: {word}\n\n{USAGE}"),
-        }
-    }
-    Ok(options)
-}
-
-fn build_release(workspace: &Workspace) -> Result<()> {
-    let dir = workspace.root.join("dist");
-    build(workspace, BuildMode::Release, &dir)?;
-    println!("Any static host can serve {}.", dir.display());
-    Ok(())
+fn as_strs(words: &[String]) -> Vec<&str> {
+    words.iter().map(String::as_str).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn parse(line: &str) -> Result<Command, String> {
+        Command::try_parse_from(["xtask"].into_iter().chain(line.split(' ')))
+            .map_err(|error| error.to_string())
+    }
+
     #[test]
-    fn serve_accepts_options_in_any_order_and_reports_invalid_ones() {
-        let options =
-            |words: &[&str]| parse_serve_options(words).map_err(|error| error.to_string());
-        let defaults = Options { port: DEFAULT_PORT, purpose: BuildMode::Serve, open: true };
-        assert_eq!(options(&[]), Ok(defaults));
-        let all = Options { port: 9000, purpose: BuildMode::Release, open: false };
-        assert_eq!(options(&["--no-open", "--port", "9000", "--release"]), Ok(all));
-        assert_eq!(options(&["--port=9000"]), Ok(Options { port: 9000, ..defaults }));
-        for (words, message) in [
-            (&["--port"][..], "--port needs a number"),
-            (&["--port", "x"], "--port takes a number from 0 to 65535, not `x`"),
-            (&["--port=65536"], "--port takes a number from 0 to 65535, not `65536`"),
-            (&["--fast"], "unknown option of serve: --fast"),
-            (&["--no-open=1"], "unknown option of serve: --no-open=1"),
+    fn options_are_read_in_any_order_and_invalid_ones_are_named() {
+        let Ok(Command::Serve(options)) = parse("serve --no-open --port=9000 --release") else {
+            panic!("serve takes these options");
+        };
+        assert_eq!(options, serve::Options { port: 9000, release: true, no_open: true });
+        let changed = parse("test --changed");
+        assert!(matches!(changed, Ok(Command::Test(TestScope { changed: Some(None), .. }))));
+        let parts = parse("soak doc upstream");
+        assert!(matches!(parts, Ok(Command::Soak { parts, .. }) if parts == ["doc", "upstream"]));
+
+        for (line, named) in [
+            ("serve --port", "--port"),
+            ("serve --port=65536", "65536"),
+            ("serve --fast", "--fast"),
+            ("test lab --only page", "--only"),
+            ("package --target z80", "there are no packages for `z80`"),
+            ("soak upstream --suite unit", "unknown suite `unit`"),
+            ("soak upstream --jobs=0", "--jobs"),
         ] {
-            let error = options(words).expect_err(message);
-            assert!(error.starts_with(message), "{words:?}: {error}");
+            let error = parse(line).err().expect(line);
+            assert!(error.contains(named), "{line}: {error}");
         }
     }
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use site::packed::CompressedFiles;
 
 use crate::page::{BuildMode, build, build_bundler};
@@ -78,29 +78,30 @@ impl Platform {
     }
 }
 
+/// The options of `package`.
+#[derive(Debug, Default, clap::Args)]
+pub struct Options {
+    /// The program's platform, instead of this machine's
+    #[arg(long, value_name = "TRIPLE", value_parser = Platform::from_target)]
+    pub target: Option<Platform>,
+    /// A page that `cargo xtask build` wrote, instead of a new build
+    #[arg(long, value_name = "DIR")]
+    pub page: Option<PathBuf>,
+}
+
 /// Writes all packages into [`output_dir`]. Returns the platform of the program, unless this
 /// machine is none of [`PLATFORMS`] and only the page was packaged.
 ///
 /// # Errors
-/// A bad option, or the first step that fails.
-pub fn package(workspace: &Workspace, options: &[&str]) -> Result<Option<Platform>> {
-    let mut platform = None;
-    let mut given_page = None;
-    let words: Vec<&str> = options
-        .iter()
-        .flat_map(|word| word.splitn(if word.starts_with("--") { 2 } else { 1 }, '='))
-        .collect();
-    for option in words.chunks(2) {
-        match option {
-            ["--target", target] => platform = Some(Platform::from_target(target)?),
-            ["--page", dir] => {
-                let is_page = Path::new(dir).join("index.html.gz").is_file();
-                ensure!(is_page, "{dir} is not a page that `cargo xtask build` wrote");
-                given_page = Some(std::path::absolute(dir)?);
-            }
-            _ => bail!("package takes --target TRIPLE and --page DIR, not `{}`", option.join(" ")),
-        }
+/// A directory that is no page, or the first step that fails.
+pub fn package(workspace: &Workspace, options: Options) -> Result<Option<Platform>> {
+    let given_page = options.page.map(std::path::absolute).transpose()?;
+    if let Some(dir) = &given_page {
+        let is_page = dir.join("index.html.gz").is_file();
+        ensure!(is_page, "{} is not a page that `cargo xtask build` wrote", dir.display());
     }
+
+    let mut platform = options.target;
     if platform.is_none() {
         let own = Platform::from_target(&default_target(&workspace.root)?);
         platform = own.inspect_err(|error| println!("   only the page is packaged: {error}")).ok();

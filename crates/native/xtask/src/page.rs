@@ -19,7 +19,7 @@ use crate::toolchain::{TARGET, can_split_ui, ensure_target, is_reference};
 use crate::workspace::Workspace;
 
 /// The purpose of a page build.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum BuildMode {
     /// `cargo xtask serve`: quick to build, and uncompressed because it is served on loopback.
     Serve,
@@ -32,19 +32,13 @@ pub enum BuildMode {
 }
 
 impl BuildMode {
-    const NAMES: [(&str, BuildMode); 4] = [
-        ("serve", BuildMode::Serve),
-        ("test", BuildMode::Test),
-        ("release", BuildMode::Release),
-        ("install", BuildMode::Install),
-    ];
-
-    pub fn from_name(name: &str) -> Option<BuildMode> {
-        BuildMode::NAMES.iter().find(|(known, _)| *known == name).map(|(_, purpose)| *purpose)
-    }
-
     pub fn name(self) -> &'static str {
-        BuildMode::NAMES.iter().find(|(_, purpose)| *purpose == self).map_or("", |(name, _)| name)
+        match self {
+            BuildMode::Serve => "serve",
+            BuildMode::Test => "test",
+            BuildMode::Release => "release",
+            BuildMode::Install => "install",
+        }
     }
 
     /// Whether this is an optimised build, which is small and fast but takes minutes.
@@ -203,7 +197,10 @@ pub(crate) fn compile(workspace: &Workspace, packages: &[&str], purpose: BuildMo
 pub(crate) fn bundle(workspace: &Workspace, purpose: BuildMode, dir: &Path) -> Result<()> {
     let bundler = bundler_path(workspace, purpose);
     run_step("bundle the page", || {
-        run(Command::new(bundler).arg(purpose.name()).arg(dir).current_dir(&workspace.root))
+        run(Command::new(bundler)
+            .args(["page", purpose.name()])
+            .arg(dir)
+            .current_dir(&workspace.root))
     })
 }
 
@@ -234,7 +231,7 @@ pub fn build(workspace: &Workspace, purpose: BuildMode, dir: &Path) -> Result<()
 pub fn add_deferred_module(workspace: &Workspace, module: &Module, dir: &Path) -> Result<()> {
     compile(workspace, &[module.package], BuildMode::Serve)?;
     let mut command = Command::new(bundler_path(workspace, BuildMode::Serve));
-    run(command.arg(module.file).arg(dir).current_dir(&workspace.root))
+    run(command.args(["module", module.file]).arg(dir).current_dir(&workspace.root))
 }
 
 /// Builds the bundler, which assembles the page from the modules, and returns its path.

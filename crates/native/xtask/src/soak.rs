@@ -92,7 +92,7 @@ const PARTS: [(&str, &str, PartFn); 23] = [
     ("webkit", "the smoke tests in WebKitGTK", run_webkit_tests),
     ("releases", "requests and files compared with real etcd 3.6 and 3.7", compare_etcd_releases),
     ("upstream", "etcd's own test suites, against our server and our tools", |workspace| {
-        upstream::run_suites(workspace, &[])
+        upstream::run_suites(workspace, upstream::Options::default())
     }),
     (
         "clients",
@@ -430,7 +430,8 @@ fn test_installation(workspace: &Workspace) -> Result<()> {
 
 /// No registry is asked for etcd-lab, because it could have another project's package of the same name.
 fn install_packages(workspace: &Workspace, dir: &Path) -> Result<()> {
-    let platform = package::package(workspace, &[])?.context("this system has no packages")?;
+    let platform = package::package(workspace, package::Options::default())?
+        .context("this system has no packages")?;
     let install = |line: &str, files: &[String]| {
         let mut words = line.split(' ');
         let mut command = Command::new(words.next().unwrap_or_default());

@@ -9,6 +9,9 @@ mod kubernetes;
 mod usage;
 mod waits;
 
+use std::num::NonZeroU32;
+
+use clap::{Parser, Subcommand};
 use etcd_lab_tests::browser::LabPage;
 use lab::LoadKind;
 use serde_json::Value;
@@ -21,39 +24,64 @@ const ROUNDS: u64 = 3000;
 
 const MODES: [(&str, &str); 2] = [("?seed=1", "3 workers"), ("?seed=1&workers=0", "one worker")];
 
-/// Runs all benchmarks, or the one that the arguments select: `console`, `echo`, `picture`, or a load and
-/// its number of requests in flight (`put 100`). `loads` lists the loads and needs no browser.
-/// `kubernetes` measures the `kubeadm` scene at rest, `idle` the CPU use of an untouched page, and
-/// `diagram` and `registry` frame times. `waits` may be followed by parts of the waits' names.
+/// Without arguments, measures the console, the diagram, the workers and all loads
+#[derive(Parser)]
+#[command(args_conflicts_with_subcommands = true)]
+struct Arguments {
+    #[command(subcommand)]
+    benchmark: Option<Benchmark>,
+    /// Only this load: put, get, serializable-get, txn or watch
+    #[arg(requires = "in_flight")]
+    load: Option<LoadKind>,
+    /// Its number of requests in flight
+    in_flight: Option<NonZeroU32>,
+}
+
+#[derive(Subcommand)]
+enum Benchmark {
+    /// List the loads; needs no browser
+    Loads,
+    /// The `kubeadm` scene at rest
+    Kubernetes,
+    /// The waits for activities, or those with these words in their names
+    Waits { filters: Vec<String> },
+    /// Frame times of /registry
+    Registry,
+    /// Frame times of the diagram
+    Diagram,
+    /// The first visit of each kind
+    FirstVisit,
+    /// The CPU use of an untouched page
+    Idle,
+    /// The answer to a command
+    Console,
+    /// The echo of a key
+    Echo,
+    /// The diagram under load
+    Picture,
+}
+
 fn main() {
-    let arguments: Vec<String> = std::env::args().skip(1).collect();
-    if arguments == ["loads"] {
-        for (kind, in_flight) in LoadKind::table() {
-            println!("load\t{}\t{in_flight}\t{}", kind.as_str(), kind.what(in_flight));
+    let Arguments { benchmark, load, in_flight } = Arguments::parse();
+    let open = LabPage::start_as_visitor;
+    match benchmark {
+        Some(Benchmark::Loads) => {
+            for (kind, in_flight) in LoadKind::table() {
+                println!("load\t{}\t{in_flight}\t{}", kind.as_str(), kind.what(in_flight));
+            }
         }
-        return;
-    }
-    if arguments == ["kubernetes"] {
-        return kubernetes::measure();
-    }
-    if let Some((_, filters)) = arguments.split_first().filter(|it| it.0 == "waits") {
-        return waits::measure(filters);
-    }
-    if arguments == ["registry"] {
-        return frames::measure_registry();
-    }
-    if arguments == ["diagram"] {
-        return frames::measure_diagram();
-    }
-    if arguments == ["first-visit"] {
-        return first_visit::measure();
-    }
-    if arguments == ["idle"] {
-        return idle::measure();
-    }
-    let lab = LabPage::start_as_visitor();
-    match arguments.as_slice() {
-        [] => {
+        Some(Benchmark::Kubernetes) => kubernetes::measure(),
+        Some(Benchmark::Waits { filters }) => waits::measure(&filters),
+        Some(Benchmark::Registry) => frames::measure_registry(),
+        Some(Benchmark::Diagram) => frames::measure_diagram(),
+        Some(Benchmark::FirstVisit) => first_visit::measure(),
+        Some(Benchmark::Idle) => idle::measure(),
+        Some(Benchmark::Console) => measure_console(&open()),
+        Some(Benchmark::Echo) => echo::measure(&open()),
+        Some(Benchmark::Picture) => measure_diagram(&open()),
+        None if load.is_some() => measure_loads(&open(), &LoadKind::chosen(load.zip(in_flight))),
+        None => {
+            let lab = open();
             measure_console(&lab);
             echo::measure(&lab);
             measure_diagram(&lab);
@@ -63,14 +91,6 @@ fn main() {
             measure_loads(&lab, &LoadKind::table());
             measure_memory(&lab);
         }
-        [only] if only == "console" => measure_console(&lab),
-        [only] if only == "echo" => echo::measure(&lab),
-        [only] if only == "picture" => measure_diagram(&lab),
-
-        _ => match LoadKind::chosen(&arguments) {
-            Ok(chosen) => measure_loads(&lab, &chosen),
-            Err(why) => fail(&why),
-        },
     }
 }
 

@@ -7,10 +7,11 @@
 use std::error::Error;
 use std::fs::{self, File};
 use std::io::{Read, Seek, SeekFrom};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Instant;
 
+use clap::{Parser, Subcommand};
 use inspect::{Database, Source};
 use sha2::{Digest, Sha256};
 
@@ -21,14 +22,28 @@ const CASES: [(u64, usize, u64); 3] =
     [(100, 1000, 20_000), (1000, 1000, 200_000), (1000, 8, 500_000)];
 const RESOURCES: [&str; 6] = ["pods", "events", "events", "leases", "configmaps", "pods"];
 
+/// Without a command, writes and reads snapshots of several sizes
+#[derive(Parser)]
+struct Arguments {
+    #[command(subcommand)]
+    step: Option<Step>,
+}
+
+#[derive(Subcommand)]
+enum Step {
+    /// Write a snapshot
+    Write { file: PathBuf, size_mb: u64, value_bytes: usize, keys: u64 },
+    /// Measure the reading of a snapshot
+    Read { file: PathBuf },
+}
+
 fn main() -> Result<()> {
-    let arguments: Vec<String> = std::env::args().skip(1).collect();
-    match arguments.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        ["write", path, size_mb, value_bytes, keys] => {
-            write_snapshot(Path::new(path), size_mb.parse()?, value_bytes.parse()?, keys.parse()?)
+    match Arguments::parse().step {
+        Some(Step::Write { file, size_mb, value_bytes, keys }) => {
+            write_snapshot(&file, size_mb, value_bytes, keys)
         }
-        ["read", path] => measure_read(Path::new(path)),
-        [] => CASES.into_iter().try_for_each(|(size_mb, value_bytes, keys)| {
+        Some(Step::Read { file }) => measure_read(&file),
+        None => CASES.into_iter().try_for_each(|(size_mb, value_bytes, keys)| {
             let dir = tempfile::tempdir()?;
             let path = dir.path().join("snapshot.db");
             write_snapshot(&path, size_mb, value_bytes, keys)?;
@@ -36,7 +51,6 @@ fn main() -> Result<()> {
             let status = Command::new(std::env::current_exe()?).arg("read").arg(&path).status();
             if status?.success() { Ok(()) } else { Err("the reader failed".into()) }
         }),
-        _ => Err("usage: inspect-bench [write FILE MB VALUE_BYTES KEYS | read FILE]".into()),
     }
 }
 

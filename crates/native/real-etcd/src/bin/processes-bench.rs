@@ -5,16 +5,16 @@
 //! are medians. Without a load, it also measures the start of `etcd-lab up`.
 
 use std::io::{self, BufRead, BufReader};
-use std::path::Path;
+use std::num::NonZeroU32;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
+use clap::Parser;
 use frame::LoadKind;
 use real_etcd::{Measurement, RealCluster, measure, measure_go_client, resident_bytes};
 use tokio::task::LocalSet;
 
-const USAGE: &str =
-    "usage: processes-bench OUR_ETCD REAL_ETCD DATA_DIR [LOAD IN_FLIGHT [GO_CLIENT]]";
 const STARTS: usize = 7;
 const UP_ARGUMENTS: [&str; 4] = ["up", "--json", "--client-port=0", "--port=0"];
 const MEMBERS: usize = 3;
@@ -30,23 +30,36 @@ struct Run {
     version: String,
 }
 
+#[derive(Parser)]
+struct Arguments {
+    our_etcd: PathBuf,
+    real_etcd: PathBuf,
+    data_dir: PathBuf,
+    /// Only this load: put, get, serializable-get, txn or watch
+    #[arg(requires = "in_flight")]
+    load: Option<LoadKind>,
+    /// Its number of requests in flight
+    in_flight: Option<NonZeroU32>,
+    /// A program that generates the load with etcd's Go client
+    go_client: Option<PathBuf>,
+}
+
 fn main() -> Result<(), String> {
-    let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let [ours, real, dir, load @ ..] = &arguments[..] else {
-        return Err(USAGE.into());
-    };
-    let go_client = load.get(2).map(Path::new);
-    let load = load.get(..2).unwrap_or(load);
-    let [ours, real, dir] = [ours, real, dir].map(Path::new);
+    let arguments = Arguments::parse();
+    let [ours, real, dir] =
+        [&arguments.our_etcd, &arguments.real_etcd, &arguments.data_dir].map(Path::new);
+    let go_client = arguments.go_client.as_deref();
+    let load = arguments.load.zip(arguments.in_flight);
+
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(|error| error.to_string())?;
     let tasks = LocalSet::new();
-    if load.is_empty() {
+    if load.is_none() {
         tasks.block_on(&runtime, measure_starts(ours, real, dir)).map_err(|it| it.to_string())?;
     }
     let is_wanted =
-        |(kind, _): &(LoadKind, u32)| !load.is_empty() || *kind != LoadKind::SerializableGet;
-    for (kind, in_flight) in LoadKind::chosen(load)?.into_iter().filter(is_wanted) {
+        |(kind, _): &(LoadKind, u32)| load.is_some() || *kind != LoadKind::SerializableGet;
+    for (kind, in_flight) in LoadKind::chosen(load).into_iter().filter(is_wanted) {
         let mut rounds = Vec::new();
         for _ in 0..ROUNDS {
             let run = |program| {

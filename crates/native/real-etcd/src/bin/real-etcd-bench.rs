@@ -2,8 +2,10 @@
 //! `row<TAB>label<TAB>value<TAB>mode` lines for `cargo xtask bench beside-etcd`. Given a load and a
 //! number of requests in flight (`put 100`), it runs only that one.
 
+use std::num::NonZeroU32;
 use std::time::Duration;
 
+use clap::Parser;
 use frame::LoadKind;
 use proto::Status;
 use real_etcd::{RealCluster, find_etcd, measure};
@@ -12,12 +14,18 @@ use tokio::task::LocalSet;
 const MEMBERS: usize = 3;
 const MEASURE_DURATION: Duration = Duration::from_secs(2);
 
+#[derive(Parser)]
+struct Arguments {
+    /// Only this load: put, get, serializable-get, txn or watch
+    #[arg(requires = "in_flight")]
+    load: Option<LoadKind>,
+    /// Its number of requests in flight
+    in_flight: Option<NonZeroU32>,
+}
+
 fn main() {
-    let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let loads = LoadKind::chosen(&arguments).unwrap_or_else(|why| {
-        eprintln!("{why}");
-        std::process::exit(2);
-    });
+    let Arguments { load, in_flight } = Arguments::parse();
+    let loads = LoadKind::chosen(load.zip(in_flight));
     let Some(program) = find_etcd() else {
         eprintln!("there is no etcd to measure (Debian: etcd-server)");
         std::process::exit(2);

@@ -124,39 +124,23 @@ impl Suite {
 }
 
 /// The selection on the command line. The default is everything.
-#[derive(Debug, Default, PartialEq)]
-struct Options {
+#[derive(Debug, Default, clap::Args)]
+pub struct Options {
+    /// common, e2e or robustness
+    #[arg(long, value_name = "NAME", value_parser = |it: &str| Suite::from_name(it).map(|it| it.name))]
     suite: Option<&'static str>,
+    /// The side that is ours: server or tools. With real, neither is
+    #[arg(long, value_parser = Pairing::from_name)]
     pairing: Option<Pairing>,
-    /// A pattern as for `go test -run`.
+    /// A pattern as for `go test -run`
+    #[arg(long, value_name = "PATTERN")]
     test: Option<String>,
+    /// The number of tests that run at once
+    #[arg(long, value_name = "N")]
     jobs: Option<NonZeroUsize>,
 }
 
 impl Options {
-    fn parse(words: &[&str]) -> Result<Options> {
-        let mut options = Options::default();
-        let mut words = words.iter().copied();
-        while let Some(word) = words.next() {
-            let (name, value) = match word.split_once('=') {
-                Some((name, value)) => (name, Some(value)),
-                None => (word, words.next()),
-            };
-            let value = value.with_context(|| format!("{name} needs a value"));
-            match name {
-                "--suite" => options.suite = Some(Suite::from_name(value?)?.name),
-                "--pairing" => options.pairing = Some(Pairing::from_name(value?)?),
-                "--test" => options.test = Some(value?.into()),
-                "--jobs" => {
-                    let jobs = value?.parse().ok();
-                    options.jobs = Some(jobs.context("--jobs takes a positive number")?);
-                }
-                _ => bail!("unknown option {name}; there are --suite, --pairing, --test, --jobs"),
-            }
-        }
-        Ok(options)
-    }
-
     fn selected_runs(&self) -> Vec<(&'static Suite, Pairing)> {
         let all = SUITES.iter().flat_map(|suite| suite.pairings.iter().map(move |it| (suite, *it)));
         all.filter(|(suite, _)| self.suite.is_none_or(|name| name == suite.name))
@@ -171,8 +155,7 @@ impl Options {
 ///
 /// # Errors
 /// A test fails without an exclusion, an exclusion names no test, or a suite passes no test at all.
-pub fn run_suites(workspace: &Workspace, words: &[&str]) -> Result<()> {
-    let options = Options::parse(words)?;
+pub fn run_suites(workspace: &Workspace, options: Options) -> Result<()> {
     let runs = options.selected_runs();
     if runs.is_empty() {
         bail!("that suite does not run in that pairing");
@@ -231,22 +214,13 @@ mod tests {
 
     #[test]
     fn options_select_suites_and_pairings() {
-        let runs = |words: &[&str]| -> Vec<_> {
-            let runs = Options::parse(words).unwrap().selected_runs();
+        let runs = |suite, pairing| -> Vec<_> {
+            let runs = Options { suite, pairing, ..Options::default() }.selected_runs();
             runs.into_iter().map(|(suite, pairing)| (suite.name, pairing.name())).collect()
         };
-        assert_eq!(runs(&[]).len(), 5);
-        assert_eq!(runs(&["--pairing", "tools"]), [("common", "tools"), ("e2e", "tools")]);
-        assert_eq!(runs(&["--pairing", "real"]).len(), 3);
-        assert_eq!(runs(&["--suite=robustness", "--test", "a=b"]), [("robustness", "server")]);
-        for (words, message) in [
-            (&["--suite"][..], "--suite needs a value"),
-            (&["--suite", "unit"], "unknown suite `unit`"),
-            (&["--jobs=0"], "--jobs takes a positive number"),
-            (&["--fast"], "unknown option --fast"),
-        ] {
-            let error = Options::parse(words).unwrap_err().to_string();
-            assert!(error.starts_with(message), "{error}");
-        }
+        assert_eq!(runs(None, None).len(), 5);
+        assert_eq!(runs(None, Some(Pairing::Tools)), [("common", "tools"), ("e2e", "tools")]);
+        assert_eq!(runs(None, Some(Pairing::Real)).len(), 3);
+        assert_eq!(runs(Some("robustness"), None), [("robustness", "server")]);
     }
 }

@@ -3,10 +3,10 @@
 //! Every check of a step reports the present values of its saved expressions. A drill adds some of
 //! its own, which show what else has happened beside the unmet goals.
 
-use host_query::{GoalView, ReasonKind, StepEvaluation, Value};
+use host_query::{AttemptOutcome, GoalView, ReasonKind, ReasonOrigin, StepEvaluation, Value};
 use primitives::{Sentence, fill};
 
-use crate::Pattern;
+use crate::{Mistake, Pattern};
 
 /// Begins the names of these saves, so that they differ from an author's.
 const PREFIX: &str = "feedback-";
@@ -20,6 +20,8 @@ pub struct Feedback {
     pub needs_reset: bool,
     /// It names no difference between the attempt and the task.
     pub is_vague: bool,
+    /// It is not about the latest attempt, but about something that an earlier one has left.
+    pub is_from_earlier: bool,
 }
 
 impl Pattern {
@@ -55,54 +57,87 @@ impl Pattern {
         (is_plain && is_first && !self.is_lookup()).then_some(command)
     }
 
-    /// `None` if all goals are met, or if the learner has only taken a right first step.
+    /// `None` if all goals are met, if the attempt has only just begun, or if it is a right first step.
     pub fn feedback(&self, seed: u64, evaluation: &StepEvaluation) -> Option<Feedback> {
         let values = self.values(seed);
+        let is_named = |save: &str, name: &str| save.strip_prefix(PREFIX) == Some(name);
         let holds = |name: &str| {
-            let mut saves = evaluation.saves.iter();
-            saves.any(|it| it.0.strip_prefix(PREFIX) == Some(name) && it.1 == Value::Flag(true))
+            evaluation.saves.iter().any(|it| is_named(&it.0, name) && it.1 == Value::Flag(true))
         };
+        let is_fresh = |name: &str| evaluation.fresh_saves.iter().any(|it| is_named(it, name));
         let find = |is_wanted: &dyn Fn(usize, &GoalView) -> bool| {
             let mut goals = evaluation.goals.iter().enumerate();
             goals.position(|(at, goal)| !goal.met && is_wanted(at, goal))
         };
-        let first_unmet = find(&|_, _| true)?;
+        let first_unmet = find(&|_, _| evaluation.attempt != AttemptOutcome::Running)?;
         let undone = find(&|at, _| holds(&format!("was-met-{at}")));
 
-        let mut mistakes = self.mistakes.iter().enumerate();
-        if let Some((_, mistake)) = mistakes.find(|(at, _)| holds(&format!("mistake-{at}"))) {
-            return Some(Feedback {
-                goal: undone.unwrap_or(first_unmet),
-                sentence: values.sentence(&mistake.feedback),
-                needs_reset: mistake.needs_reset || undone.is_some(),
-                is_vague: false,
-            });
-        }
-
-        let near_miss = || find(&|_, goal| goal.kind == Some(ReasonKind::NearMiss));
-        let other = || find(&|_, goal| goal.kind != Some(ReasonKind::Vague)).unwrap_or(first_unmet);
-        let at = undone.or_else(near_miss).or_else(|| (!holds("first-step")).then(other))?;
-        let goal = &evaluation.goals[at];
-        let own = self.goals.get(at).map(|it| &it.feedback);
-        // The judge expands `{why}` and `{is}`, but only in English.
-        let own = own.map(|it| values.sentence(it)).filter(|it| it.to_string() == goal.reason);
-        let sentence = own.or_else(|| goal.sentence.clone());
-        Some(Feedback {
-            goal: at,
-            sentence: sentence.unwrap_or_else(|| Sentence::verbatim(&goal.reason)),
+        let plain = |goal, sentence| Feedback {
+            goal,
+            sentence,
             needs_reset: undone.is_some(),
-            is_vague: goal.kind == Some(ReasonKind::Vague),
-        })
+            is_vague: false,
+            is_from_earlier: false,
+        };
+        let mistake = |is_wanted: &dyn Fn(&str, &Mistake) -> bool| {
+            let mut all = self.mistakes.iter().zip((0..).map(|at| format!("mistake-{at}")));
+            let (mistake, name) = all.find(|(mistake, name)| is_wanted(name, mistake))?;
+            Some(Feedback {
+                needs_reset: mistake.needs_reset || undone.is_some(),
+                is_from_earlier: !is_fresh(&name),
+                ..plain(undone.unwrap_or(first_unmet), values.sentence(&mistake.feedback))
+            })
+        };
+        let reason = |at: usize| {
+            let goal = &evaluation.goals[at];
+            let own = self.goals.get(at).map(|it| values.sentence(&it.feedback));
+            // The judge expands `{why}` and `{is}`, but only in English.
+            let sentence = own.filter(|it| it.to_string() == goal.reason).or(goal.sentence.clone());
+            Feedback {
+                is_vague: goal.kind == Some(ReasonKind::Vague),
+                is_from_earlier: goal.origin == ReasonOrigin::EarlierAttempt,
+                ..plain(at, sentence.unwrap_or_else(|| Sentence::verbatim(&goal.reason)))
+            }
+        };
+        let latest = |is_wanted: fn(Option<ReasonKind>) -> bool| {
+            find(&|_, it| it.origin == ReasonOrigin::LatestAttempt && is_wanted(it.kind))
+                .map(reason)
+        };
+
+        // Damage comes first, because no further attempt can pass while it stands.
+        let urgent = mistake(&|name, it| it.needs_reset && is_fresh(name))
+            .or_else(|| mistake(&|name, it| it.needs_reset && holds(name)))
+            .or_else(|| {
+                mistake(&|name, _| is_fresh(name)).filter(|_| {
+                    undone.is_none_or(|at| {
+                        evaluation.goals[at].origin != ReasonOrigin::EarlierAttempt
+                    })
+                })
+            })
+            .or_else(|| undone.map(reason))
+            .or_else(|| latest(|kind| kind == Some(ReasonKind::NearMiss)))
+            .or_else(|| Some(plain(first_unmet, evaluation.attempt.trouble()?.clone())));
+        if urgent.is_some() || is_fresh("first-step") {
+            return urgent;
+        }
+        latest(|kind| kind != Some(ReasonKind::Vague))
+            .or_else(|| mistake(&|name, _| holds(name)))
+            .or_else(|| find(&|_, goal| goal.kind != Some(ReasonKind::Vague)).map(reason))
+            .or_else(|| Some(reason(first_unmet)))
     }
 }
 
 impl Feedback {
-    /// The sentence, and the offer of a reset if one is needed.
+    /// The sentence, with its origin if that is an earlier attempt, and the offer of a reset.
     pub fn text(&self) -> Sentence {
-        if !self.needs_reset {
-            return self.sentence.clone();
+        let mut text = self.sentence.clone();
+        if self.is_from_earlier {
+            text = fill("from an earlier attempt: {reason}", &[]).with("reason", text);
         }
-        fill("{reason}. Reset the drill to start again", &[]).with("reason", self.sentence.clone())
+        if self.needs_reset {
+            text = fill("{reason}. Reset the drill to start again", &[]).with("reason", text);
+        }
+        text
     }
 }
 
@@ -119,6 +154,7 @@ mod tests {
             kind: (sentence == Some("near b".into())).then_some(ReasonKind::NearMiss),
             reason: sentence.as_ref().map(ToString::to_string).unwrap_or_default(),
             sentence,
+            origin: ReasonOrigin::LatestAttempt,
             ..GoalView::default()
         };
         let save = |(name, _): (String, String)| {
@@ -126,7 +162,12 @@ mod tests {
             (name, Value::Flag(holds))
         };
         let saves = pattern.feedback_saves().into_iter().map(save).collect();
-        let evaluation = StepEvaluation { goals: reasons.map(goal).into(), saves };
+        let evaluation = StepEvaluation {
+            goals: reasons.map(goal).into(),
+            saves,
+            fresh_saves: holding.iter().map(|it| format!("{PREFIX}{it}")).collect(),
+            ..StepEvaluation::default()
+        };
         pattern.feedback(1, &evaluation).map(|it| it.text().to_string())
     }
 

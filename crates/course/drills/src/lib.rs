@@ -51,6 +51,11 @@ impl Pattern {
         self.goals.iter().any(GoalPattern::is_lookup)
     }
 
+    /// Whether that answer may be typed, and no command has to print it.
+    pub fn accepts_typed_answer(&self) -> bool {
+        self.goals.iter().any(|goal| goal.is_lookup() && !goal.check.contains("printed("))
+    }
+
     /// Whether it runs on a Kubernetes control plane.
     pub fn has_kubernetes(&self) -> bool {
         matches!(self.topic, Topic::Kubernetes | Topic::ExternalEtcd)

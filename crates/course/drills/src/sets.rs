@@ -98,6 +98,15 @@ impl<'p> Knowledge<'p> {
         reviews
     }
 
+    /// How many commands are marked as due, and how many of those a set practises.
+    pub fn count_due(&self, set: &[&Pattern]) -> (usize, usize) {
+        let due = Vec::from_iter(
+            self.ordered_commands().filter(|it| self.of_command(*it) == Strength::Due),
+        );
+        let is_in_set = |command: &&Command<'p>| set.iter().any(|it| it.practises(**command));
+        (due.len(), due.iter().filter(is_in_set).count())
+    }
+
     /// The first day after today on which a review is due.
     pub fn next_review_day(&self) -> Option<u32> {
         let is_own_review = |it: &&Pattern| it.commands.is_empty() || self.needed_help(it);

@@ -56,6 +56,8 @@ pub(crate) struct Record {
 
 impl Record {
     fn add(&mut self, at: usize, Attempt { day, outcome, .. }: Attempt<'_>) {
+        // A date that was set back is no further day.
+        let day = day.max(self.last_day);
         let is_clean = outcome == DrillOutcome::Clean;
         self.unaided_days = match outcome {
             DrillOutcome::Clean if day == self.last_day => self.unaided_days.max(1),

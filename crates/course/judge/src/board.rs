@@ -19,7 +19,7 @@ fn is_met(check: &Check, situation: &CheckContext) -> Option<bool> {
         // No short circuit, because a negation does not hold if any of its terms is unknown.
         Check::All(checks) => checks.iter().try_fold(true, |all, it| Some(met(it)? && all)),
         Check::Any(checks) => checks.iter().try_fold(false, |any, it| Some(met(it)? || any)),
-        Check::Not(check, _) => Some(!met(check)?),
+        Check::Not(check) => Some(!met(check)?),
         Check::Truthy(term) => Some(is_truthy(&value(term, situation)?)),
         Check::Compare(left, op, right) => {
             Some(compare_values(&value(left, situation)?, *op, &value(right, situation)?))

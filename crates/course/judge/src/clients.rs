@@ -3,11 +3,13 @@
 //! A reason is about the learner's closest attempt, and names one difference (`differences`).
 
 use host_query::{ClientEvent, ClientEventKind, ClientTally, Value};
-use primitives::{Sentence, fill};
+use primitives::{Micros, Sentence, fill};
 
 use crate::Facts;
+use crate::attempt::describe_failure;
 use crate::differences::{self, subcommand};
 use crate::eval::count_value;
+use crate::output::{error_line, last_line};
 use crate::reasons::Reason;
 use crate::terms::{Call, Function};
 
@@ -75,7 +77,7 @@ impl Call {
     /// The latest requests or commands, as the function says.
     fn events<'f>(&self, facts: &Facts<'f>) -> impl DoubleEndedIterator<Item = &'f ClientEvent> {
         let kind = self.event_kind();
-        facts.situation.client_events.iter().filter(move |event| event.kind == kind)
+        facts.client_events().iter().filter(move |event| event.kind == kind)
     }
 
     fn names(&self, event: &ClientEvent) -> bool {
@@ -99,11 +101,17 @@ impl Call {
     /// One for each machine that has a match.
     fn tallies<'f>(&self, facts: &Facts<'f>) -> impl Iterator<Item = &'f ClientTally> {
         let term = self.remote_source();
-        facts.situation.client_tallies.iter().filter(move |tally| tally.term == term)
+        let since_us = facts.since_us;
+        let all = facts.situation.client_tallies.iter();
+        all.filter(move |tally| tally.term == term && tally.last.time_us >= since_us)
     }
 
     fn last_match<'f>(&self, facts: &Facts<'f>) -> Option<&'f ClientEvent> {
         self.tallies(facts).map(|tally| &tally.last).max_by_key(|event| event.time_us)
+    }
+
+    pub(crate) fn last_match_us(&self, facts: &Facts<'_>) -> Micros {
+        self.last_match(facts).map_or(0, |event| event.time_us)
     }
 
     pub(crate) fn evaluate_clients(&self, facts: &Facts<'_>) -> Value {
@@ -126,84 +134,104 @@ impl Call {
         if self.last_match(facts).is_some() {
             return None;
         }
+
+        // An attempt that serves another goal, or has no request at all, is no attempt at this one.
+        let attempt = facts.of_attempt();
+        let has_tried = self.events(&attempt).any(|event| self.names(event))
+            || !(facts.has_progressed || attempt.client_events().is_empty());
+        let facts = if has_tried { &attempt } else { facts };
+
+        let reason = self.describe_closest(facts, facts.client_events());
+        Some(reason.unwrap_or_else(|| self.other_command_reason(facts)))
+    }
+
+    /// How the closest of these events differs from the call. `None` if none has its name, or if one
+    /// matches.
+    pub(crate) fn describe_closest(
+        &self,
+        facts: &Facts<'_>,
+        events: &[ClientEvent],
+    ) -> Option<Reason> {
+        if events.iter().any(|event| self.matches_event(event)) {
+            return None;
+        }
+
         // One command may send several requests, of which the closest is the attempt.
-        let last_command = last_command(facts);
-        let since_us = last_command.map_or(0, |it| it.time_us);
+        let since_us = last_command(events).map_or(0, |it| it.time_us);
         let conditions = self.conditions();
         let closeness = |event: &&ClientEvent| {
             let met = conditions.iter().filter(|it| it.holds(event)).count();
             (event.time_us.min(since_us), met)
         };
-        let named = self.events(facts).filter(|event| self.names(event));
-        let Some(attempt) = named.max_by_key(closeness) else {
-            return Some(self.other_command_reason(facts));
-        };
+        let named = events.iter().filter(|it| it.kind == self.event_kind() && self.names(it));
+        let attempt = named.max_by_key(closeness)?;
 
         let unmet = conditions.iter().find(|it| it.field != "error" && !it.holds(attempt));
         let is_about_result = |it: &&Condition<'_>| {
             it.field.starts_with("response.") || ["stdout", "running"].contains(&it.field)
         };
-        Some(match (unmet.filter(|it| !is_about_result(it)), failure_reason(attempt), unmet) {
+        let failure = failure_reason(facts, attempt);
+        let reason = match (unmet.filter(|it| !is_about_result(it)), failure, unmet) {
             (Some(unmet), ..) | (None, None, Some(unmet)) => differences::describe(attempt, unmet),
             (None, Some(failure), _) => Reason::near_miss(failure),
             (None, None, None) => {
                 fill("{0} did not fail as the task expects", &[&subcommand(attempt)]).into()
             }
-        })
+        };
+        Some(reason.about(facts.origin_at(attempt.time_us)))
     }
 
     /// The reason if the learner has not used the call's method or subcommand.
     fn other_command_reason(&self, facts: &Facts<'_>) -> Reason {
-        let other = |event| {
-            fill("this goal needs another command or flag than your {0}", &[&subcommand(event)])
-        };
-        let Some(command) = last_command(facts) else {
-            let failed = facts
-                .situation
-                .results
-                .last()
-                .filter(|it| it.code != 0 && it.line.contains("etcd"));
-            return match (self.events(facts).next_back(), failed) {
-                (Some(event), _) => other(event).into(),
-                (None, Some(it)) => {
-                    fill("the last command failed with exit status {0}", &[&it.code]).into()
-                }
-                (None, None) => Reason::vague(if self.function == Function::Received {
+        let Some(event) =
+            last_command(facts.client_events()).or_else(|| self.events(facts).next_back())
+        else {
+            let failure = facts.results().last().and_then(|it| describe_failure(facts, it));
+            return failure.map(Reason::from).unwrap_or_else(|| {
+                Reason::vague(if self.function == Function::Received {
                     fill("etcd has received no request yet", &[])
                 } else {
                     fill("no valid etcdctl command has run yet", &[])
-                }),
-            };
+                })
+            });
         };
-        let is_its_request = |it: &&ClientEvent| {
-            it.kind == ClientEventKind::Request && it.time_us >= command.time_us
-        };
-        let refusal = facts.situation.client_events.iter().rfind(is_its_request);
-        let failure =
-            failure_reason(command).map(|it| refusal.and_then(failure_reason).unwrap_or(it));
-        failure.unwrap_or_else(|| other(command)).into()
+        let other =
+            || fill("this goal needs another command or flag than your {0}", &[&subcommand(event)]);
+        let sentence = failure_reason(facts, event).unwrap_or_else(other);
+        Reason::from(sentence).about(facts.origin_at(event.time_us))
     }
 
     /// The reason for a negated call that matches.
-    pub(crate) fn forbidden_event_reason(&self, facts: &Facts<'_>) -> Option<Sentence> {
-        let attempt = subcommand(self.last_match(facts)?);
-        Some(fill("you used {0}, which the task does not allow", &[&attempt]))
+    pub(crate) fn forbidden_event_reason(&self, facts: &Facts<'_>) -> Option<Reason> {
+        let event = self.last_match(facts)?;
+        let sentence = fill("you used {0}, which the task does not allow", &[&subcommand(event)]);
+        Some(Reason::from(sentence).about(facts.origin_at(event.time_us)))
     }
 }
 
-fn last_command<'f>(facts: &Facts<'f>) -> Option<&'f ClientEvent> {
-    facts.situation.client_events.iter().rfind(|it| it.kind == ClientEventKind::Command)
+fn last_command(events: &[ClientEvent]) -> Option<&ClientEvent> {
+    events.iter().rfind(|it| it.kind == ClientEventKind::Command)
 }
 
 /// `None` unless the request or command has failed.
-fn failure_reason(event: &ClientEvent) -> Option<Sentence> {
+pub(crate) fn failure_reason(facts: &Facts<'_>, event: &ClientEvent) -> Option<Sentence> {
     let attempt = subcommand(event);
-    Some(match (event.kind, values(event, "error").next()?) {
-        (ClientEventKind::Request, "") => fill("etcd has not answered {0} yet", &[&attempt]),
-        (ClientEventKind::Request, error) => fill("etcd refused {0}: {1}", &[&attempt, &error]),
-        (ClientEventKind::Command, status) => {
-            fill("{0} failed with exit status {1}", &[&attempt, &status])
-        }
+    let error = values(event, "error").next()?;
+    if event.kind == ClientEventKind::Request {
+        return Some(match error {
+            "" => fill("etcd has not answered {0} yet", &[&attempt]),
+            _ => fill("etcd refused {0}: {1}", &[&attempt, &error]),
+        });
+    }
+
+    let later = facts.client_events().iter().filter(|it| it.time_us > event.time_us);
+    let request = later.take_while(|it| it.kind == ClientEventKind::Request).last();
+    let refusal = request.filter(|it| values(it, "error").any(|error| !error.is_empty()));
+    refusal.and_then(|it| failure_reason(facts, it)).or_else(|| {
+        // `cluster-health` reports its failure on standard output.
+        let mut outputs = values(event, "stderr").chain(values(event, "stdout"));
+        let message = outputs.find_map(|it| error_line(it).or_else(|| last_line(it)))?;
+        Some(fill("{0} failed with exit status {1}: {2}", &[&attempt, &error, &message]))
     })
 }
 

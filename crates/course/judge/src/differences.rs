@@ -3,16 +3,17 @@
 //! A sentence names a wrong value, and the right one if it is data such as a key or a TTL. It
 //! describes a missing flag by its purpose, because the flag is the solution.
 
-use host_query::{CheckContext, ClientEvent, ClientEventKind};
+use host_query::{ClientEvent, ClientEventKind, ReasonOrigin};
 use primitives::{Sentence, fill, texts};
 
+use crate::Facts;
 use crate::clients::{Condition, values};
 use crate::reasons::Reason;
 use crate::reasons::abbreviate;
 
 const VALUE_CHARS_MAX: usize = 80;
 /// What etcdctl prints with the v2 and the v3 API.
-const UNKNOWN_COMMAND: [&str; 2] = ["No help topic for", "unknown command"];
+const UNKNOWN_COMMAND: [&str; 2] = ["No help topic for '", "unknown command \""];
 
 /// The fields and flags whose values a task states.
 const DATA: [(&str, &str); 14] = [
@@ -100,6 +101,8 @@ pub(crate) fn describe(event: &ClientEvent, condition: &Condition<'_>) -> Reason
         ("running", "!") => fill("the command is still running", &[]),
         ("running", _) => fill("the command has ended, but it must keep running", &[]),
         ("api", _) => fill("the command used API v{0}, not v{1}", &[&actual, &wanted]),
+        ("tls", "") => fill("the connection did not use TLS", &[]),
+        ("tls", "!") => fill("the connection used TLS", &[]),
         ("tool", _) => fill("you ran {0}, not {1}", &[&actual, &wanted]),
         ("stdout", _) if actual.is_empty() => fill("the command printed nothing", &[]),
         ("stdout", _) => {
@@ -139,16 +142,15 @@ pub(crate) fn describe(event: &ClientEvent, condition: &Condition<'_>) -> Reason
     Reason::near_miss(sentence.with("subject", subject))
 }
 
-/// Adds to the reason for a missing key what the learner's last command did instead.
-pub(crate) fn explain_missing_key(
-    situation: &CheckContext,
-    key: &str,
-    reason: Sentence,
-) -> Sentence {
-    let is_unknown = situation.results.last().is_some_and(|it| {
-        it.code != 0 && UNKNOWN_COMMAND.iter().any(|text| it.output.contains(text))
+/// Adds to the reason about a key what the learner's latest attempt did instead.
+pub(crate) fn explain_other_write(attempt: &Facts<'_>, key: &str, reason: Sentence) -> Reason {
+    let is_unknown = attempt.results().last().is_some_and(|result| {
+        let verb = result.line.split_whitespace().skip_while(|it| *it != "etcdctl").nth(1);
+        let is_named =
+            |start| verb.is_some_and(|it| result.output.contains(&format!("{start}{it}")));
+        result.code != 0 && UNKNOWN_COMMAND.into_iter().any(is_named)
     });
-    let request = situation.client_events.iter().rfind(|it| it.kind == ClientEventKind::Request);
+    let request = attempt.client_events().iter().rfind(|it| it.kind == ClientEventKind::Request);
     let write = request.filter(|it| ["put", "set"].contains(&subcommand(it).as_str()));
     let field = |name| values(write?, name).next();
     let sentence = match (field("key").filter(|it| *it != key), field("value")) {
@@ -156,12 +158,12 @@ pub(crate) fn explain_missing_key(
         (Some(_), Some(value)) if value == key => {
             fill("{reason}; the key comes first, and then the value", &[])
         }
-        (Some(other), _) if field("error").is_none() => {
+        (Some(other), _) if field("error").is_none() && !attempt.has_progressed => {
             fill("{reason}; your last write was to {0}", &[&abbreviate(other, VALUE_CHARS_MAX)])
         }
-        _ => return reason,
+        _ => return reason.into(),
     };
-    sentence.with("reason", reason)
+    Reason::near_miss(sentence.with("reason", reason)).about(ReasonOrigin::LatestAttempt)
 }
 
 /// The subcommand that sends such a request, or the command itself, without arguments.

@@ -1,11 +1,11 @@
 //! Evaluates a check against the facts, with a reason if it is not met.
 
-use host_query::{CheckContext, MemberFacts, ReasonKind, RemoteTerm, Value};
+use host_query::{CheckContext, MemberFacts, ReasonKind, ReasonOrigin, RemoteTerm, Value};
 use primitives::{Role, Status};
 use primitives::{Sentence, fill};
 use store_report::{KeyQuery, KeyQueryRange, KeyReply, NodeView, PairView, PairsView};
 
-use crate::differences::explain_missing_key;
+use crate::differences::explain_other_write;
 use crate::reasons::Reason;
 use crate::terms::{Call, Function, Term};
 use crate::traffic::Traffic;
@@ -15,8 +15,7 @@ use crate::{Facts, format_value, given, range, reasons};
 pub(crate) enum Check {
     All(Vec<Check>),
     Any(Vec<Check>),
-    /// Also holds the source text of the negated check.
-    Not(Box<Check>, String),
+    Not(Box<Check>),
     Truthy(Term),
     Compare(Term, Op, Term),
 }
@@ -42,7 +41,7 @@ impl Check {
             Check::All(checks) | Check::Any(checks) => {
                 checks.iter().for_each(|check| check.visit_calls(visit));
             }
-            Check::Not(check, _) => check.visit_calls(visit),
+            Check::Not(check) => check.visit_calls(visit),
             Check::Truthy(term) => term.call().into_iter().for_each(visit),
             Check::Compare(left, _, right) => {
                 left.call().into_iter().chain(right.call()).for_each(visit);
@@ -50,8 +49,27 @@ impl Check {
         }
     }
 
+    /// Adds the `received` terms without which it cannot hold.
+    pub(crate) fn find_demanded_requests<'c>(&'c self, found: &mut Vec<&'c Call>) {
+        match self {
+            Check::All(checks) => checks.iter().for_each(|it| it.find_demanded_requests(found)),
+            Check::Truthy(Term::Call(call)) if call.function == Function::Received => {
+                found.push(call)
+            }
+            _ => {}
+        }
+    }
+
     /// `Ok` if the check is met, otherwise the reason.
     pub(crate) fn evaluate(&self, facts: &Facts<'_>) -> Result<(), Reason> {
+        // The innermost check that fails decides which attempt the reason describes.
+        self.find_reason(facts).map_err(|reason| match reason.origin {
+            None if facts.goal.is_some() => reason.about(self.origin(facts)),
+            _ => reason,
+        })
+    }
+
+    fn find_reason(&self, facts: &Facts<'_>) -> Result<(), Reason> {
         match self {
             Check::All(checks) => checks.iter().try_for_each(|check| check.evaluate(facts)),
             Check::Any(checks) => {
@@ -70,7 +88,10 @@ impl Check {
                     is_one_attempt |= call.is_about_clients() || call.function == Function::Given;
                 });
                 if is_one_attempt {
-                    reasons.sort_by_key(|reason| reason.kind != Some(ReasonKind::NearMiss));
+                    reasons.sort_by_key(|reason| {
+                        let is_earlier = reason.origin == Some(ReasonOrigin::EarlierAttempt);
+                        (is_earlier, reason.kind != Some(ReasonKind::NearMiss))
+                    });
                     reasons.truncate(1);
                 }
                 Err(reasons
@@ -80,20 +101,10 @@ impl Check {
                     .unwrap_or_default())
             }
             // If a check cannot be evaluated, neither it nor its negation holds.
-            Check::Not(check, text) if check.is_known(facts) => {
-                match (check.evaluate(facts), &**check) {
-                    (Err(_), _) => Ok(()),
-                    (Ok(()), Check::Truthy(term)) => {
-                        let value = term.evaluate(facts)?;
-                        let forbidden =
-                            term.client_call().and_then(|it| it.forbidden_event_reason(facts));
-                        Err(forbidden
-                            .unwrap_or_else(|| reasons::still_true_reason(term, &value))
-                            .into())
-                    }
-                    (Ok(()), _) => Err(fill("this condition must be false: {0}", &[text]).into()),
-                }
-            }
+            Check::Not(check) if check.is_known(facts) => match check.evaluate(facts) {
+                Err(_) => Ok(()),
+                Ok(()) => Err(check.unwanted_reason(facts)?),
+            },
             Check::Not(..) => Err(Sentence::from(NO_RUNNING_MEMBER).into()),
             Check::Truthy(term) => {
                 let value = term.evaluate(facts)?;
@@ -120,10 +131,30 @@ impl Check {
         }
     }
 
+    /// The reason for a check that holds, but is negated.
+    fn unwanted_reason(&self, facts: &Facts<'_>) -> Result<Reason, Sentence> {
+        Ok(match self {
+            Check::All(checks) | Check::Any(checks) => {
+                let holding = checks.iter().rfind(|check| check.evaluate(facts).is_ok());
+                return holding.map_or(Ok(Reason::default()), |it| it.unwanted_reason(facts));
+            }
+            Check::Not(check) => check.evaluate(facts).err().unwrap_or_default(),
+            Check::Truthy(term) => match term.client_call() {
+                Some(call) => call.forbidden_event_reason(facts).unwrap_or_default(),
+                None => reasons::still_true_reason(term, &term.evaluate(facts)?).into(),
+            },
+            Check::Compare(left, op, right) => {
+                let value = left.evaluate(facts)?;
+                let other = right.evaluate(facts)?;
+                reasons::still_holds_reason(left, &value, *op, &other).into()
+            }
+        })
+    }
+
     fn is_known(&self, facts: &Facts<'_>) -> bool {
         match self {
             Check::All(checks) | Check::Any(checks) => checks.iter().all(|c| c.is_known(facts)),
-            Check::Not(check, _) => check.is_known(facts),
+            Check::Not(check) => check.is_known(facts),
             Check::Truthy(term) => term.evaluate(facts).is_ok(),
             Check::Compare(left, _, right) => {
                 left.evaluate(facts).is_ok() && right.evaluate(facts).is_ok()
@@ -185,8 +216,8 @@ fn compare(facts: &Facts<'_>, left: &Term, op: Op, right: &Term) -> Result<(), R
             let is_key = |it: &&Call| {
                 matches!(it.function, Function::Key | Function::Node) && it.field.is_empty()
             };
-            match left.call().filter(is_key).filter(|_| value == Value::None) {
-                Some(call) => explain_missing_key(facts.situation, call.arg(0), reason).into(),
+            match left.call().filter(is_key) {
+                Some(call) => explain_other_write(&facts.of_attempt(), call.arg(0), reason),
                 None => reason.into(),
             }
         }
@@ -414,6 +445,19 @@ impl Call {
                 self.evaluate_stored(facts, key_reply)
             }
         })
+    }
+
+    /// A text that changes whenever the subject of the call is written, even with the same value.
+    pub(crate) fn version(&self, facts: &Facts<'_>) -> String {
+        let is_of_key = self.key_range().is_some_and(|range| range.range_end.is_empty());
+        let with = |function, field| Call { function, field, ..self.clone() }.evaluate(facts);
+        let value = match self.function {
+            Function::Received | Function::Etcdctl => return self.last_match_us(facts).to_string(),
+            Function::Node => with(Function::Node, "modified"),
+            _ if is_of_key => with(Function::ModRev, ""),
+            _ => self.evaluate(facts),
+        };
+        format_value(&value.unwrap_or_default())
     }
 
     /// The number of entries that the leader has committed and the member has not applied.

@@ -6,7 +6,8 @@ use std::ops::Range;
 use host_query::Value;
 
 use crate::eval::{count_value, lossy_string};
-use crate::terms::{Call, Function};
+use crate::output::{hides_error, shows, shows_beyond};
+use crate::terms::{Call, Function, Pattern};
 use crate::{Facts, FileKind};
 
 const DAY_S: i64 = 86_400;
@@ -21,13 +22,16 @@ impl Call {
             return found.map(|found| found.value.clone()).unwrap_or_default();
         }
         let files = facts.files;
-        let since_us = facts.situation.began_us;
+        let since_us = facts.since_us;
         let matches = |text: &str| self.matches(text);
         match self.function {
             Function::Env => files.env(self.arg(0)).map_or(Value::None, Value::Text),
-            Function::Told => Value::Flag(
-                self.forgotten_matches(facts) > 0 || matches(&files.output_since(since_us)),
-            ),
+            Function::Told => {
+                let results = Vec::from_iter(facts.results());
+                let shows =
+                    |it: &Pattern| shows_beyond(&files.output_since(since_us), &it.regex, &results);
+                Value::Flag(self.forgotten_matches(facts) > 0 || self.pattern.iter().any(shows))
+            }
             Function::Running => {
                 Value::Flag(files.processes().iter().any(|(_, line)| matches(line)))
             }
@@ -63,7 +67,7 @@ impl Call {
             Function::File => self.evaluate_file(facts),
             Function::Answer => {
                 let label = format!("answer {}: ", self.arg(0));
-                let lines = facts.situation.results.iter().flat_map(|result| result.output.lines());
+                let lines = facts.results().iter().flat_map(|result| result.output.lines());
                 let last = lines.filter_map(|line| line.strip_prefix(&label)).next_back();
                 last.map_or(Value::None, |text| Value::Text(text.into()))
             }
@@ -77,7 +81,7 @@ impl Call {
     /// The first matching command whose output matches too, with the part of it that does.
     fn evaluate_quote(&self, facts: &Facts<'_>) -> Option<String> {
         let regex = &self.output_pattern.as_ref()?.regex;
-        let results = facts.situation.results.iter();
+        let results = facts.results().iter();
         results.filter(|it| self.matches(&it.line) && !is_literal_echo(&it.line)).find_map(|it| {
             // etcdctl logs a long line of JSON before its error, and repeats the error in it.
             let is_log = |line: &&str| line.starts_with("{\"level\"");
@@ -149,18 +153,18 @@ impl Call {
 
     fn matches_command_result(&self, facts: &Facts<'_>) -> bool {
         let Some(pattern) = &self.pattern else { return false };
-        let results = &facts.situation.results;
+        let results = facts.results();
         if self.function != Function::Ran {
             let counts = |line: &str| self.function == Function::Out || !is_literal_echo(line);
-            return results.iter().any(|it| counts(&it.line) && pattern.regex.is_match(&it.output));
+            return results.iter().any(|it| counts(&it.line) && shows(it, &pattern.regex));
         }
         // Check both lines and programs: a line only has its last command's status, and a builtin
         // is not a program.
-        results.iter().any(|result| self.matches_exit(&result.line, result.code))
+        results.iter().any(|it| self.matches_exit(&it.line, it.code) && !hides_error(it))
             || self.forgotten_matches(facts) > 0
             || facts
                 .files
-                .exits_since(facts.situation.began_us)
+                .exits_since(facts.since_us)
                 .iter()
                 .any(|(line, code)| self.matches_exit(line, *code))
     }
@@ -176,7 +180,7 @@ impl Call {
     }
 
     fn forgotten_matches(&self, facts: &Facts<'_>) -> usize {
-        facts.files.forgotten_matches(&self.remote_source(), facts.situation.began_us)
+        facts.files.forgotten_matches(&self.remote_source(), facts.since_us)
     }
 }
 

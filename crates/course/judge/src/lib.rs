@@ -8,12 +8,14 @@
 //!
 //! Left out: old revisions of keys, uncommitted entries, a running member's files, quiz answers.
 
+mod attempt;
 mod board;
 mod clients;
 mod differences;
 mod eval;
 mod given;
 mod host;
+mod output;
 mod parse;
 mod range;
 mod reasons;
@@ -31,9 +33,10 @@ use store_report::KeyQuery;
 pub use board::is_met_on_board;
 use eval::Check;
 use parse::parse;
+use reasons::Reason;
 pub use services::{Encryption, Etcd, EtcdSettings};
 pub use tallies::Tallies;
-use terms::Call;
+use terms::{Call, Function};
 pub use traffic::TRAFFIC_LOG;
 
 /// Expands to the generated reason in a goal's custom "not yet" message.
@@ -215,36 +218,87 @@ impl StepEvaluator {
     /// requests.
     pub fn evaluate(&self, situation: &CheckContext, files: &dyn HostState) -> StepEvaluation {
         let look = self.key_query();
-        let facts = Facts { situation, key_query: &look, files };
-        let goals = self.goals.iter().map(|(goal, check)| {
-            let (reason, kind) =
-                check.evaluate(&facts).err().map(|it| (it.sentence, it.kind)).unzip();
-            let met = reason.is_none();
-            let text = |reason: &primitives::Sentence| match goal.because.as_str() {
-                "" => reason.to_string(),
-                because => because
-                    .replace(REASON_PLACEHOLDER, &reason.to_string())
-                    .replace(ACTUAL_PLACEHOLDER, &reasons::actual(reason).to_string()),
-            };
-            GoalView {
-                text: goal.text.clone(),
-                met,
-                reason: reason.as_ref().map(text).unwrap_or_default(),
-                sentence: reason.filter(|_| goal.because.is_empty()),
-                kind: kind.flatten().filter(|_| goal.because.is_empty()),
+        let mut demanded = Vec::new();
+        self.goals.iter().for_each(|(_, check)| check.find_demanded_requests(&mut demanded));
+        let mut is_lookup = false;
+        self.visit_calls(&mut |call| is_lookup |= call.function == Function::Given);
+        let mut facts = Facts {
+            situation,
+            key_query: &look,
+            files,
+            since_us: situation.began_us,
+            has_progressed: false,
+            demanded_requests: &demanded,
+            is_lookup,
+            goal: None,
+        };
+
+        // A set-up evaluates often, and makes no attempt.
+        let is_needed = situation.attempt.is_some() || situation.first_fingerprints.is_empty();
+        let of_goals = self.goals.iter().filter(|_| is_needed);
+        let mut fingerprints = Vec::from_iter(of_goals.flat_map(|it| it.1.fingerprints(&facts)));
+        facts.has_progressed = attempt::is_touched(&fingerprints, &facts);
+
+        let mut fresh_saves = Vec::new();
+        let is_check = |it: &&(String, Check)| is_needed && !matches!(it.1, Check::Truthy(_));
+        for (name, check) in self.saves.iter().filter(is_check) {
+            let own = check.fingerprints(&facts);
+            if situation.attempt.is_some() && check.holds_freshly(&facts, &own) {
+                fresh_saves.push(name.clone());
             }
-        });
+            fingerprints.extend(own);
+        }
+
         let saves = self.saves.iter().map(|(name, check)| (name.clone(), check.value(&facts)));
-        StepEvaluation { goals: goals.collect(), saves: saves.collect() }
+        StepEvaluation {
+            goals: self.goals.iter().map(|(goal, check)| judge_goal(goal, check, &facts)).collect(),
+            saves: saves.collect(),
+            fresh_saves,
+            attempt: attempt::outcome(&facts),
+            fingerprints,
+        }
+    }
+}
+
+fn judge_goal(goal: &host_query::Goal, check: &Check, facts: &Facts<'_>) -> GoalView {
+    let text = goal.text.clone();
+    let Err(Reason { sentence, kind, origin }) =
+        check.evaluate(&Facts { goal: Some(check), ..*facts })
+    else {
+        return GoalView { text, met: true, ..GoalView::default() };
+    };
+
+    let is_generated = goal.because.is_empty();
+    let template = if is_generated { REASON_PLACEHOLDER } else { &goal.because };
+    GoalView {
+        text,
+        met: false,
+        reason: template
+            .replace(REASON_PLACEHOLDER, &sentence.to_string())
+            .replace(ACTUAL_PLACEHOLDER, &reasons::actual(&sentence).to_string()),
+        sentence: is_generated.then_some(sentence),
+        kind: kind.filter(|_| is_generated),
+        origin: origin.unwrap_or_default(),
     }
 }
 
 /// All inputs to a check.
+#[derive(Clone, Copy)]
 pub(crate) struct Facts<'f> {
     pub(crate) situation: &'f CheckContext,
     /// The request that `situation` answers. Its ranges are in the same order as the results.
     pub(crate) key_query: &'f KeyQuery,
     pub(crate) files: &'f dyn HostState,
+    /// Earlier requests, commands and output do not count.
+    pub(crate) since_us: Micros,
+    /// The latest attempt has changed something that a goal reads.
+    pub(crate) has_progressed: bool,
+    /// The requests without which the step cannot pass.
+    pub(crate) demanded_requests: &'f [&'f Call],
+    /// The step asks a question, whose answer may be typed at the prompt.
+    pub(crate) is_lookup: bool,
+    /// The goal whose reason is wanted.
+    pub(crate) goal: Option<&'f Check>,
 }
 
 /// A value's text, used in reasons and in comparisons with strings.

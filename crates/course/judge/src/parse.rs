@@ -65,11 +65,8 @@ impl Parser {
             return self.fail("the check is nested too deeply");
         }
         self.skip_spaces();
-        let start = self.at;
         let check = if self.eat("!") {
-            let inner = self.parse_not()?;
-            let text: String = self.chars[start + 1..self.at].iter().collect();
-            Check::Not(Box::new(inner), text.trim().to_string())
+            Check::Not(Box::new(self.parse_not()?))
         } else if self.eat("(") {
             let inner = self.parse_or()?;
             self.expect(")")?;

@@ -4,7 +4,7 @@
 //! The reasons that drills can give are templates, which the page translates. The others stay
 //! English, because lessons bring their own messages.
 
-use host_query::{ReasonKind, Value};
+use host_query::{ReasonKind, ReasonOrigin, Value};
 pub(crate) use primitives::texts;
 use primitives::{Sentence, fill};
 
@@ -15,30 +15,36 @@ use crate::terms::{Call, Function, Term};
 /// Longest value in a sentence, in characters.
 const VALUE_CHARS_MAX: usize = 80;
 
-/// The subject of a term, such as `key /a`.
 /// Why a check is not met.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Reason {
     pub(crate) sentence: Sentence,
     pub(crate) kind: Option<ReasonKind>,
+    /// `None` if it describes the state, and not a request, a command or an answer.
+    pub(crate) origin: Option<ReasonOrigin>,
 }
 
 impl Reason {
     pub(crate) fn near_miss(sentence: Sentence) -> Reason {
-        Reason { sentence, kind: Some(ReasonKind::NearMiss) }
+        Reason { sentence, kind: Some(ReasonKind::NearMiss), origin: None }
     }
 
     pub(crate) fn vague(sentence: Sentence) -> Reason {
-        Reason { sentence, kind: Some(ReasonKind::Vague) }
+        Reason { sentence, kind: Some(ReasonKind::Vague), origin: None }
+    }
+
+    pub(crate) fn about(self, origin: ReasonOrigin) -> Reason {
+        Reason { origin: Some(origin), ..self }
     }
 }
 
 impl From<Sentence> for Reason {
     fn from(sentence: Sentence) -> Reason {
-        Reason { sentence, kind: None }
+        Reason { sentence, kind: None, origin: None }
     }
 }
 
+/// The subject of a term, such as `key /a`.
 fn describe_term(term: &Term) -> Sentence {
     let call = match term {
         Term::Call(call) => call,
@@ -188,7 +194,7 @@ fn missing_reason(term: &Term) -> Sentence {
         Function::Node if call.field == "ttl" => {
             about(named(texts("node {name}"), arg), fill("{subject} has no TTL", &[]))
         }
-        Function::Node => fill("there is no node {0} in the old tree (the v2 store)", &[&arg]),
+        Function::Node => fill("there is no node {0} in the v2 store", &[&arg]),
         Function::Member => fill("there is no member {0}", &[&arg]),
         Function::Peer => fill("there is no member at {0}", &[&arg]),
         Function::Lag => format!("member {arg} does not run, or there is no leader").into(),
@@ -406,6 +412,17 @@ pub(crate) fn comparison_reason(term: &Term, value: &Value, op: Op, other: &Valu
         Op::AtLeast => fill("{subject} is {0}; it must be at least {1}", &[is, wanted]),
     };
     with_actual(term, value, reason)
+}
+
+/// A comparison that should not hold and does.
+pub(crate) fn still_holds_reason(term: &Term, value: &Value, op: Op, other: &Value) -> Sentence {
+    let reason = match op {
+        Op::Contains => {
+            fill("{subject} contains {0}, which it must not", &[&abbreviate_value(other)])
+        }
+        _ => fill("{subject} is {0}, which it must not be", &[&abbreviate_value(value)]),
+    };
+    about(describe_term(term), reason)
 }
 
 /// The name of a reason's part that leaves out the expected value: `file /a.txt is 8`.

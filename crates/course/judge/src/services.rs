@@ -82,6 +82,7 @@ impl Call {
             "boots" => Value::Flag(next.is_some() && etcd.starts_at_boot),
             "dir" => Value::Text(etcd.data_dir?),
             "user" => Value::Text(etcd.user),
+            "started" => count_value(etcd.started_us),
             "uptime" => count_value((facts.files.now_us() - etcd.started_us) / SECOND_US),
             "size" => {
                 let (time_us, size_bytes) = etcd.measured_size;

@@ -212,8 +212,8 @@ const FUNCTIONS: &[Signature] = &[
         Function::Etcd,
         0,
         &[
-            "flags", "next", "restarts", "boots", "dir", "user", "uptime", "size", "quota",
-            "history",
+            "flags", "next", "restarts", "boots", "dir", "user", "started", "uptime", "size",
+            "quota", "history",
         ],
     ),
     ("staticpod", Function::StaticPod, 1, &[]),

@@ -231,6 +231,8 @@ fn fake_situation(look: &KeyQuery) -> CheckContext {
         client_events: Vec::new(),
         client_tallies: Vec::new(),
         board: Vec::new(),
+        attempt: None,
+        first_fingerprints: Vec::new(),
         looked: Some(KeyReply {
             member_id: 1,
             revision: 6,
@@ -269,12 +271,14 @@ fn fake_situation(look: &KeyQuery) -> CheckContext {
                 code: 0,
                 output: "a\nBob\n".into(),
                 stdout: None,
+                began_us: 2_000_000,
             },
             CommandResult {
                 line: "etcdctl gte a".into(),
                 code: 1,
                 output: "Error: x\n".into(),
                 stdout: None,
+                began_us: 2_000_000,
             },
         ],
         saved: vec![("rev".into(), Value::Number(5)), ("who".into(), Value::Text("m2".into()))],
@@ -394,7 +398,7 @@ fn unmet_checks_give_readable_reasons() {
         ("!member(m2)", "member m2 still exists"),
         ("healthy()==3", "the number of healthy members is 1, not 3"),
         ("node(/d/x).dir", "node /d/x is a key, not a directory"),
-        ("node(/q)==\"x\"", "there is no node /q in the old tree (the v2 store)"),
+        ("node(/q)==\"x\"", "there is no node /q in the v2 store"),
         ("!node(/d/x)", "node /d/x still exists"),
         ("!node(/d/x).ttl", "node /d/x still has a TTL"),
         ("file(c-2:/none).exists", "file c-2:/none does not exist"),
@@ -451,7 +455,7 @@ fn unmet_checks_give_readable_reasons() {
             "traffic(/o/).written==2 && traffic(/o/).stable>0",
             "the number of seconds since the application's last failed write is 0; it must be above 0",
         ),
-        ("!(rev()==6)", "this condition must be false: (rev()==6)"),
+        ("!(rev()==6)", "the revision of the store is 6, which it must not be"),
     ] {
         assert_eq!(failure_reason(check), words, "{check}");
     }

@@ -53,9 +53,10 @@ pub enum Event {
     /// The last outage ended.
     Recovered,
     Resolved,
+    GivenUp,
 }
 
-/// The events from the first failure to the resolution, oldest first.
+/// The events from the first failure to the end, oldest first.
 pub fn timeline(
     impact: &Impact,
     inputs: &[RecordedInput],
@@ -68,6 +69,7 @@ pub fn timeline(
             SessionInput::StepBegins { .. } if !std::mem::replace(&mut is_paged, true) => {
                 Event::Paged
             }
+            SessionInput::StepBegins { .. } => Event::GivenUp,
             SessionInput::StepPassed => Event::Resolved,
             action @ (SessionInput::Exec { .. }
             | SessionInput::Act(_)
@@ -85,7 +87,8 @@ pub fn timeline(
     let elections = elections_s.iter().filter(|time_s| **time_s >= start_s);
     events.extend(elections.map(|time_s| (*time_s, Event::Elections(1))));
     events.sort_by_key(|(time_s, _)| *time_s);
-    let end = events.iter().position(|(_, event)| *event == Event::Resolved);
+    let end =
+        events.iter().position(|(_, event)| matches!(event, Event::Resolved | Event::GivenUp));
     events.truncate(end.map_or(events.len(), |at| at + 1));
     events.dedup_by(|next, kept| match (&next.1, &mut kept.1) {
         (Event::Elections(more), Event::Elections(count)) => {

@@ -4,8 +4,9 @@
 //! A lesson's file holds `(Lesson, Vec<Guidance>)`, with one [`Guidance`] for each step. A
 //! condition's check is one of the step's saved expressions, so every goal check reports its value.
 
-use host_query::Value;
+use host_query::{AttemptOutcome, GoalView, ReasonOrigin, Value};
 use lesson_data::Block;
+use primitives::{Sentence, fill};
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,15 +60,53 @@ impl Condition {
     }
 }
 
+/// A condition that the learner sees.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ShownCondition<'c> {
+    pub condition: &'c Condition,
+    /// An earlier attempt has made it hold, so the latest one gets a reason too.
+    pub is_from_earlier: bool,
+}
+
 impl Guidance {
-    /// The conditions to show: the first dead end that holds, or else all hints that hold.
-    pub fn visible_conditions(&self, values: &[(String, Value)]) -> Vec<&Condition> {
-        let holding = self.conditions.iter().filter(|condition| condition.is_met(values));
-        match holding.clone().find(|condition| condition.is_dead_end) {
-            Some(dead_end) => vec![dead_end],
-            None => holding.collect(),
-        }
+    /// A dead end that holds, or else a hint about the latest attempt, or else one that still holds.
+    pub fn shown_condition(
+        &self,
+        values: &[(String, Value)],
+        fresh_saves: &[String],
+        attempt: &AttemptOutcome,
+    ) -> Option<ShownCondition<'_>> {
+        let is_fresh =
+            |it: &Condition| *attempt == AttemptOutcome::NotMade || fresh_saves.contains(&it.name);
+        let holding = self
+            .conditions
+            .iter()
+            .filter(|it| it.is_met(values) || (!it.is_dead_end && fresh_saves.contains(&it.name)));
+        let condition = holding.min_by_key(|it| (!it.is_dead_end, !is_fresh(it)))?;
+        Some(ShownCondition {
+            condition,
+            is_from_earlier: !condition.is_dead_end && !is_fresh(condition),
+        })
     }
+}
+
+/// The index of the unmet goal whose reason a learner sees, and that reason, after the error of a
+/// command that has failed.
+pub fn choose_reason(goals: &[GoalView], attempt: &AttemptOutcome) -> Option<(usize, Sentence)> {
+    let unmet = goals.iter().enumerate().filter(|(_, goal)| !goal.met && !goal.reason.is_empty());
+    let first = unmet.clone().next()?;
+    let latest = unmet.clone().find(|(_, goal)| goal.origin == ReasonOrigin::LatestAttempt);
+    let (at, goal) =
+        latest.filter(|_| first.1.origin == ReasonOrigin::EarlierAttempt).unwrap_or(first);
+
+    let mut reason = goal.sentence.clone().unwrap_or_else(|| goal.reason.clone().into());
+    if goal.origin == ReasonOrigin::EarlierAttempt {
+        reason = fill("from an earlier attempt: {reason}", &[]).with("reason", reason);
+    }
+    if let Some(trouble) = attempt.trouble().filter(|it| !goal.reason.contains(&it.to_string())) {
+        reason = fill("{first}; {rest}", &[]).with("first", trouble.clone()).with("rest", reason);
+    }
+    Some((at, reason))
 }
 
 #[cfg(test)]
@@ -75,19 +114,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_dead_end_replaces_the_hints() {
+    fn a_dead_end_replaces_the_hints_and_a_fresh_hint_an_earlier_one() {
         let condition =
             |name: &str| Condition { name: name.into(), is_dead_end: name == "c", text: vec![] };
         let guidance =
             Guidance { conditions: ["a", "b", "c"].map(condition).into(), ..Guidance::default() };
-        let shown = |holding: &str| -> String {
-            let value = |name: &str| (name.to_string(), Value::Flag(holding.contains(name)));
-            guidance
-                .visible_conditions(&["a", "b", "c"].map(value))
-                .iter()
-                .map(|it| &*it.name)
-                .collect()
+        let shown = |holding: &str, fresh: &str| {
+            let values = ["a", "b", "c"].map(|it| (it.into(), Value::Flag(holding.contains(it))));
+            let shown = guidance.shown_condition(&values, &[fresh.into()], &AttemptOutcome::Ended);
+            shown.map(|it| (it.condition.name.as_str(), it.is_from_earlier))
         };
-        assert_eq!(["", "b", "ab", "abc"].map(shown), ["", "b", "ab", "c"]);
+        assert_eq!(shown("", ""), None);
+        assert_eq!(shown("ab", "b"), Some(("b", false)));
+        assert_eq!(shown("ab", ""), Some(("a", true)));
+        assert_eq!(shown("abc", "b"), Some(("c", false)));
     }
 }

@@ -14,7 +14,7 @@ use lesson_data::CardText;
 use serde::{Deserialize, Serialize};
 
 pub use attempt::Attempt;
-pub use guidance::{Condition, Experiment, Guidance};
+pub use guidance::{Condition, Experiment, Guidance, ShownCondition, choose_reason};
 pub use reference::Reference;
 pub use task::{GoalState, InputsHash, Observation, TaskAttempt, TaskVersion, Verdict};
 

@@ -54,7 +54,12 @@ fn describe_command(command: &LoggedCommand) -> ClientEvent {
     match command.state {
         CommandState::Running => context.push(field("running", "true")),
         CommandState::Exited(0) | CommandState::Killed => {}
-        CommandState::Exited(status) => context.push(field("error", status.to_string())),
+        CommandState::Exited(status) => {
+            context.extend([
+                field("error", status.to_string()),
+                field("stderr", text(&command.stderr)),
+            ]);
+        }
     }
 
     ClientEvent {

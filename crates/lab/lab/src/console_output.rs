@@ -57,6 +57,9 @@ impl Lab {
                 self.outputs.remove(&exec);
                 self.entered_us.remove(&exec);
                 self.line_reports.remove(&exec);
+                if let Some(step) = &mut self.step {
+                    step.record_input(exec);
+                }
                 LabEvent::Taken { exec, by: entry_of(by) }
             }
             HostOutput::Echo { exec, is_on } => {

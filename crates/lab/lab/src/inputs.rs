@@ -132,6 +132,10 @@ impl Lab {
         match session_input {
             SessionInput::Suspend { .. } => self.send_to_console(began, HostInput::Suspend),
             SessionInput::Act(action) => {
+                let now = self.now();
+                if let Some(step) = self.step.as_mut().filter(|_| !action.is_about_time()) {
+                    step.record_attempt(None, now);
+                }
                 let result = self.world.try_act(action);
                 self.process_notices();
                 return result.map(Applied::Done);
@@ -140,8 +144,12 @@ impl Lab {
             | SessionInput::HiddenExec { line, .. }
             | SessionInput::Opening { script: line } => {
                 let exec = self.start_line(began);
+                let now = self.now();
                 if let Some(step) = &mut self.step {
-                    step.record_line(exec, line);
+                    if matches!(session_input, SessionInput::Exec { .. }) {
+                        step.record_attempt(Some((exec, began, line)), now);
+                    }
+                    step.record_line(exec, line, now);
                 }
                 self.consoles.record_text(exec, line.clone());
                 self.send_to_console(began, HostInput::Exec { exec, line: line.clone() });

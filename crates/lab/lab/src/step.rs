@@ -4,15 +4,21 @@
 use std::collections::BTreeMap;
 
 use cluster::{HostQuery, HostReply};
+use host_query::command_line::is_attempt;
 use host_query::{
-    CheckContext, ClientEvent, ClientTally, CommandResult, RESULT_BEGINNING_BYTES,
-    RESULT_BYTES_MAX, RESULTS_BYTES_MAX, RemoteTerm, Step, StepEvaluation, Value,
+    CheckContext, ClientEvent, ClientTally, CommandResult, Fingerprint, LatestAttempt,
+    RESULT_BEGINNING_BYTES, RESULT_BYTES_MAX, RESULTS_BYTES_MAX, RemoteTerm, Step, StepEvaluation,
+    Value,
 };
 use primitives::Micros;
 use store_report::{KeyQuery, KeyReply};
 
 use crate::console_output::decode_lossy;
+use crate::consoles::ConsoleId;
 use crate::{InProcess, Lab};
+
+/// Enough for the lines that are typed ahead of a program that reads them.
+const ATTEMPTS_MAX: usize = 64;
 
 pub(crate) struct StepState {
     step: Step,
@@ -23,8 +29,8 @@ pub(crate) struct StepState {
     began_us: Micros,
     /// `None` until the first evaluation.
     saved: Option<Vec<(String, Value)>>,
-    /// Lines that have not ended.
-    lines: BTreeMap<u64, String>,
+    /// Lines that have not ended, and when they were entered.
+    lines: BTreeMap<u64, (String, Micros)>,
     /// How much of a pasted block's output belongs to its commands that have ended.
     recorded_bytes: BTreeMap<u64, usize>,
     /// The beginning of each running command's standard output.
@@ -32,15 +38,48 @@ pub(crate) struct StepState {
     /// The line that the next one continues.
     unfinished: Option<u64>,
     results: Vec<CommandResult>,
+    /// The latest ones, oldest first. A line is removed if it turns out to be a program's input.
+    attempts: Vec<Attempt>,
+    first_fingerprints: Vec<Fingerprint>,
+    /// Those of the last evaluation, unless an attempt has begun since.
+    fingerprints: Vec<Fingerprint>,
+}
+
+struct Attempt {
+    /// `None` for a click.
+    entry: Option<(u64, ConsoleId)>,
+    began_us: Micros,
+    fingerprints_before: Vec<Fingerprint>,
 }
 
 impl StepState {
-    pub(crate) fn record_line(&mut self, exec: u64, line: &str) {
+    /// Notes that the learner has entered a line, or else has clicked an action.
+    pub(crate) fn record_attempt(&mut self, entry: Option<(u64, ConsoleId, &str)>, now: Micros) {
+        if entry.is_some_and(|(.., line)| self.unfinished.is_some() || !is_attempt(line)) {
+            return;
+        }
+        if self.attempts.len() == ATTEMPTS_MAX {
+            self.attempts.remove(0);
+        }
+        self.attempts.push(Attempt {
+            entry: entry.map(|(exec, console, _)| (exec, console)),
+            began_us: now,
+            fingerprints_before: std::mem::take(&mut self.fingerprints),
+        });
+    }
+
+    /// A running program has read this line, so it is no command.
+    pub(crate) fn record_input(&mut self, exec: u64) {
+        self.attempts.retain(|attempt| attempt.entry.is_none_or(|entry| entry.0 != exec));
+        self.lines.remove(&exec);
+    }
+
+    pub(crate) fn record_line(&mut self, exec: u64, line: &str, now: Micros) {
         // Both exec numbers map to the whole command, since either may report its end.
         let before = self.unfinished.take().and_then(|exec| Some((exec, self.lines.get(&exec)?)));
         let (first, whole) = match before {
-            Some((first, before)) => (first, format!("{before}\n{line}")),
-            None => (exec, line.to_string()),
+            Some((first, (before, began_us))) => (first, (format!("{before}\n{line}"), *began_us)),
+            None => (exec, (line.to_string(), now)),
         };
         self.lines.insert(first, whole.clone());
         self.lines.insert(exec, whole);
@@ -62,12 +101,13 @@ impl StepState {
     /// Records a command's end. Each command of a pasted block has its own result, as if it had been
     /// typed: `output` is the block's so far, and `lines_left` of its lines have not been read.
     pub(crate) fn record_result(&mut self, exec: u64, code: i32, output: &[u8], lines_left: usize) {
-        let Some(mut line) = self.lines.remove(&exec) else { return };
+        let Some((mut line, began_us)) = self.lines.remove(&exec) else { return };
         let start = self.recorded_bytes.remove(&exec).unwrap_or(0).min(output.len());
         if lines_left > 0 {
             let ends = line.strip_suffix('\n').unwrap_or(&line).rmatch_indices('\n');
             let end = ends.map(|(at, _)| at).nth(lines_left - 1);
-            self.lines.insert(exec, end.map_or_else(String::new, |at| line[at + 1..].into()));
+            let rest = end.map_or_else(String::new, |at| line[at + 1..].into());
+            self.lines.insert(exec, (rest, began_us));
             self.recorded_bytes.insert(exec, output.len());
             line.truncate(end.unwrap_or(line.len()));
         }
@@ -75,7 +115,7 @@ impl StepState {
 
         let stdout = self.stdouts.remove(&exec).unwrap_or_default();
         let stdout = (stdout.len() <= RESULT_BEGINNING_BYTES).then(|| decode_lossy(&stdout));
-        self.results.push(CommandResult { line, code, output, stdout });
+        self.results.push(CommandResult { line, began_us, code, output, stdout });
         let mut bytes: usize = self.results.iter().map(|result| result.output.len()).sum();
         for result in &mut self.results {
             if bytes <= RESULTS_BYTES_MAX {
@@ -119,6 +159,9 @@ impl Lab {
             stdouts: BTreeMap::new(),
             unfinished: None,
             results: Vec::new(),
+            attempts: Vec::new(),
+            first_fingerprints: Vec::new(),
+            fingerprints: Vec::new(),
         });
         Ok(())
     }
@@ -142,16 +185,41 @@ impl Lab {
             elsewhere: self.evaluate_remote_terms(state),
             client_events,
             client_tallies,
+            attempt: self.latest_attempt(state),
+            first_fingerprints: state.first_fingerprints.clone(),
             ..self.world.situation()
         };
         let step = state.step.clone();
         if state.saved.is_none() {
             situation.saved = self.evaluate_goals(&step, situation.clone())?.saves;
-            if let Some(state) = &mut self.step {
-                state.saved = Some(situation.saved.clone());
+        }
+
+        let evaluation = self.evaluate_goals(&step, situation)?;
+        if let Some(state) = &mut self.step {
+            // Only now is a saved check right that reads other saves.
+            state.saved.get_or_insert_with(|| evaluation.saves.clone());
+            if !evaluation.fingerprints.is_empty() {
+                state.fingerprints.clone_from(&evaluation.fingerprints);
+            }
+            if state.first_fingerprints.is_empty() {
+                state.first_fingerprints.clone_from(&evaluation.fingerprints);
             }
         }
-        self.evaluate_goals(&step, situation)
+        Ok(evaluation)
+    }
+
+    fn latest_attempt(&self, state: &StepState) -> Option<LatestAttempt> {
+        let attempt = state.attempts.last()?;
+        let running = attempt.entry.filter(|(_, console)| self.consoles.is_busy(*console));
+        // A later line that is no attempt keeps the console busy too.
+        let running = running.filter(|(exec, _)| state.lines.contains_key(exec));
+        Some(LatestAttempt {
+            began_us: attempt.began_us,
+            is_first: state.attempts.len() == 1,
+            is_running: running.is_some(),
+            is_reading: running.is_some_and(|(_, console)| self.prompt_of(console).1.is_reading),
+            fingerprints_before: attempt.fingerprints_before.clone(),
+        })
     }
 
     /// The latest commands and requests of etcdctl on all machines since the step began, oldest first.

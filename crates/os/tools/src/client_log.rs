@@ -35,6 +35,8 @@ pub struct LoggedCommand {
     pub time_us: Micros,
     pub parsed: ParsedCommand,
     pub stdout: Vec<u8>,
+    /// The end of its standard error.
+    pub stderr: Vec<u8>,
     pub state: CommandState,
 }
 
@@ -69,8 +71,13 @@ impl ClientLog {
         time_us: Micros,
         parsed: ParsedCommand,
     ) -> Rc<RefCell<LoggedCommand>> {
-        let command =
-            LoggedCommand { time_us, parsed, stdout: Vec::new(), state: CommandState::Running };
+        let command = LoggedCommand {
+            time_us,
+            parsed,
+            stdout: Vec::new(),
+            stderr: Vec::new(),
+            state: CommandState::Running,
+        };
         let command = Rc::new(RefCell::new(command));
         self.open.borrow_mut().push(LogEntry::Command(command.clone()));
         command
@@ -117,9 +124,14 @@ impl LogEntry {
 }
 
 impl LoggedCommand {
-    pub(crate) fn add_output(&mut self, bytes: &[u8]) {
-        let room = RESULT_BYTES_MAX - self.stdout.len();
-        self.stdout.extend(&bytes[..bytes.len().min(room)]);
+    pub(crate) fn add_output(&mut self, is_stderr: bool, bytes: &[u8]) {
+        if is_stderr {
+            self.stderr.extend(bytes);
+            self.stderr.drain(..self.stderr.len().saturating_sub(TEXT_BYTES_MAX));
+        } else {
+            let room = RESULT_BYTES_MAX - self.stdout.len();
+            self.stdout.extend(&bytes[..bytes.len().min(room)]);
+        }
     }
 
     fn shorten(&mut self) {

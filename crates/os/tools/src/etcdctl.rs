@@ -320,8 +320,8 @@ impl System for Adapter {
     }
 
     fn print(&self, stderr: bool, text: &[u8]) {
-        if let Some(command) = self.command.borrow().as_ref().filter(|_| !stderr) {
-            command.borrow_mut().add_output(text);
+        if let Some(command) = self.command.borrow().as_ref() {
+            command.borrow_mut().add_output(stderr, text);
         }
         if stderr {
             let mut errors = self.errors.borrow_mut();

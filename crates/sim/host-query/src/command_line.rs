@@ -82,6 +82,40 @@ pub fn etcdctl_calls(line: &str) -> Vec<Vec<String>> {
         .collect()
 }
 
+/// The parts of a line between its semicolons, each with the words of its first command.
+pub fn split_sequence(line: &str) -> Vec<(&str, Vec<String>)> {
+    let mut parts = Vec::new();
+    let mut start = 0;
+    let commands = split(line).commands;
+    for words in &commands {
+        let Some(end) = words.last().map(|word| word.source.end) else { continue };
+        let rest = line[end..].trim_start();
+        if rest.is_empty() || rest.starts_with(';') {
+            let part = line[start..end].trim_start();
+            let first = split(part).commands.swap_remove(0);
+            parts.push((part, first.into_iter().map(|word| word.value).collect()));
+            start = (line.len() - rest.len() + 1).min(line.len());
+        }
+    }
+    parts
+}
+
+/// Whether a line only asks for a program's help or manual.
+pub fn asks_for_help(line: &str) -> bool {
+    let mut words = line.split_whitespace().skip_while(|it| *it == "sudo" || it.contains('='));
+    words.clone().take(2).any(|it| it == "man" || it == "help")
+        || words.any(|it| it == "--help" || it == "-h")
+}
+
+/// Whether a line tries to do a task, and does not only ask for help, wait or tidy up.
+pub fn is_attempt(line: &str) -> bool {
+    let is_aside = |(_, words): &(&str, Vec<String>)| {
+        words.first().is_none_or(|it| ["sleep", "clear", "exit", "logout"].contains(&it.as_str()))
+    };
+    !asks_for_help(line)
+        && (line.contains(['\n', '&', '|']) || !split_sequence(line).iter().all(is_aside))
+}
+
 /// The line in a form that runs with the variables `wanted` in a shell that has exported `present`,
 /// and leaves that shell as it is.
 pub fn with_variables(

@@ -3,7 +3,7 @@
 //!
 //! Checks are expressions in the language of crate `judge`. This module only carries them as text.
 
-use primitives::{Micros, Role, Status};
+use primitives::{Micros, Role, Sentence, Status};
 use serde::{Deserialize, Serialize};
 use store_report::KeyReply;
 
@@ -65,7 +65,25 @@ pub struct CheckContext {
     pub client_events: Vec<ClientEvent>,
     /// Each machine's counts of all its events since then.
     pub client_tallies: Vec<ClientTally>,
+    pub attempt: Option<LatestAttempt>,
+    /// The [`StepEvaluation::fingerprints`] at the step's start.
+    pub first_fingerprints: Vec<Fingerprint>,
 }
+
+/// The learner's latest line or click. A request for help and a program's input are no attempts.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LatestAttempt {
+    pub began_us: Micros,
+    pub is_first: bool,
+    pub is_running: bool,
+    /// It waits for the keyboard.
+    pub is_reading: bool,
+    /// The [`StepEvaluation::fingerprints`] just before it. Empty if the step was not evaluated then.
+    pub fingerprints_before: Vec<Fingerprint>,
+}
+
+/// A hash of one term of a check and its present value. It shows whether an attempt has touched that.
+pub type Fingerprint = u64;
 
 /// The events on one machine that match one `received` or `etcdctl` term.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -130,6 +148,8 @@ pub struct MemberFacts {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CommandResult {
     pub line: String,
+    /// When its entry was typed or pasted.
+    pub began_us: Micros,
     pub code: i32,
     pub output: String,
     /// Its standard output alone, unless that is longer than [`RESULT_BEGINNING_BYTES`].
@@ -143,6 +163,46 @@ pub struct StepEvaluation {
     pub goals: Vec<GoalView>,
     /// The saved expressions' current values. Only the values from the step's start are used.
     pub saves: Vec<(String, Value)>,
+    /// The names of the saved checks that hold because of the latest attempt.
+    pub fresh_saves: Vec<String>,
+    pub attempt: AttemptOutcome,
+    /// Those of the goals and the saved checks. Empty between the start and the first attempt.
+    pub fingerprints: Vec<Fingerprint>,
+}
+
+/// What has become of the learner's latest attempt.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AttemptOutcome {
+    #[default]
+    NotMade,
+    /// It is too early for a verdict.
+    Running,
+    /// It has run for some seconds. The sentence says what it waits for, unless that is intended.
+    Hanging(Option<Sentence>),
+    /// With the error that it printed.
+    Failed(Sentence),
+    Ended,
+}
+
+impl AttemptOutcome {
+    /// Why it has failed, or what it waits for.
+    pub fn trouble(&self) -> Option<&Sentence> {
+        match self {
+            AttemptOutcome::Failed(sentence) => Some(sentence),
+            AttemptOutcome::Hanging(sentence) => sentence.as_ref(),
+            _ => None,
+        }
+    }
+}
+
+/// What an unmet goal's reason describes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ReasonOrigin {
+    /// The state at the step's start, which no attempt has changed.
+    #[default]
+    Start,
+    EarlierAttempt,
+    LatestAttempt,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -152,9 +212,10 @@ pub struct GoalView {
     /// Why the goal is not met. Empty when it is.
     pub reason: String,
     /// The same for translation, unless the goal has a message of its own.
-    pub sentence: Option<primitives::Sentence>,
+    pub sentence: Option<Sentence>,
     /// The kind of that sentence, if it has one.
     pub kind: Option<ReasonKind>,
+    pub origin: ReasonOrigin,
 }
 
 /// A property of an unmet goal's reason.

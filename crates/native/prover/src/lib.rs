@@ -1,7 +1,9 @@
 //! Proves teaching material and recordings by running them in this process. It prints nothing:
 //! the `etcd-lab` program and the tests report what it finds.
 
+pub mod course;
 pub mod drills;
+mod editing;
 pub mod fork;
 pub mod lessons;
 pub mod mistakes;
@@ -10,6 +12,7 @@ pub mod puzzles;
 pub mod recordings;
 pub mod runbooks;
 pub mod scenes;
+mod sequences;
 pub mod session;
 mod start_script;
 
@@ -20,4 +23,6 @@ pub enum Depth {
     SolutionOnly,
     /// The solution and its [mutations].
     Mutations,
+    /// The solution, and the [sequences] of wrong ways that a learner may take before it.
+    Sequences,
 }

@@ -22,9 +22,12 @@ pub(crate) struct Args {
     /// Print the feedback that each wrong answer and change gets
     #[arg(long)]
     feedback: bool,
-    /// Leave out the mutations of the solutions
+    /// Leave out the mutations of the solutions, and the sequences
     #[arg(long)]
     quick: bool,
+    /// Run only the sequences: pairs of wrong answers, edits in vi and nano, and usage errors
+    #[arg(long, conflicts_with = "quick")]
+    sequences: bool,
     #[command(flatten)]
     source: Source,
 }
@@ -35,7 +38,11 @@ pub(super) fn run(args: &Args) -> Result<u8> {
     let patterns = if named.is_empty() { Vec::from_iter(&all) } else { named };
     let seeds = args.seed.filter(|seed| *seed != 0).map_or(SEEDS.to_vec(), |seed| vec![seed]);
     let only = args.profile.as_deref();
-    let depth = if args.quick { Depth::AllWays } else { Depth::Mutations };
+    let depth = match (args.quick, args.sequences) {
+        (true, _) => Depth::AllWays,
+        (_, true) => Depth::Sequences,
+        _ => Depth::Mutations,
+    };
 
     let progress = Progress::bar(patterns.len() as u64, "drills");
     let mut counts = Counts::default();
@@ -46,7 +53,8 @@ pub(super) fn run(args: &Args) -> Result<u8> {
         progress.advance();
     }
 
-    let Counts { passed, failed, wrong, equivalents, changes, excused, rejected } = counts;
+    let Counts { passed, failed, wrong, equivalents, changes, excused, sequences, rejected } =
+        counts;
     if passed + failed == 0 {
         bail!("no selected drill supports profile '{}'", only.unwrap_or_default());
     }
@@ -57,6 +65,7 @@ pub(super) fn run(args: &Args) -> Result<u8> {
     }
     let vague = rejected.iter().filter(|it| it.is_vague).count();
     outln!("Rejected answers whose feedback names no difference: {vague} of {}", rejected.len())?;
+    outln!("Sequences: {sequences}")?;
     outln!(
         "{passed} passed, {failed} failed; {} rejected; {} and {} tried, {excused} of them excused",
         count(wrong, "wrong answer"),

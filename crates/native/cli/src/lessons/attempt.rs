@@ -3,7 +3,7 @@
 
 use anyhow::{Context, Error, Result, bail};
 use clap::ValueHint;
-use host_query::GoalView;
+use host_query::{GoalView, StepEvaluation};
 use prover::lessons::try_step;
 
 use crate::args::OptionKind;
@@ -36,14 +36,15 @@ pub(crate) fn run(args: &Args) -> Result<u8> {
     let Args { id, dir, .. } = args;
     let sources = super::read_sources(dir)?.0;
     let course = publish::compile(&sources);
-    let lesson = course.lessons.iter().find(|it| super::is_within(&it.manifest, id));
+    let lesson = course.lessons.iter().find(|it| prover::course::is_within(&it.manifest, id));
     let scenario = course.scenarios.iter().find(|scenario| scenario.dir == *id).and_then(|it| {
         let count = u8::try_from(it.variants.len()).ok()?;
         it.variants.get(practice::select_variant(args.seed, 0, count))
     });
     let Some((compiled, text)) = lesson.or(scenario).and_then(|it| Some((it, it.lessons.first()?)))
     else {
-        let problem = course.problems.iter().find(|problem| super::is_within(&problem.file, id));
+        let problem =
+            course.problems.iter().find(|problem| prover::course::is_within(&problem.file, id));
         let unknown = || format!("{dir} has no lesson '{id}'");
         bail!(problem.map_or_else(unknown, |it| super::describe_problem(dir, &sources, it)));
     };
@@ -68,10 +69,9 @@ pub(crate) fn run(args: &Args) -> Result<u8> {
         }
     }
     let guidance = compiled.guidance.first().and_then(|steps| steps.get(at));
-    for condition in
-        guidance.iter().flat_map(|guidance| guidance.visible_conditions(&evaluation.saves))
-    {
-        outln!("shown: {}", condition.name)?;
+    let StepEvaluation { saves, fresh_saves, attempt, .. } = evaluation;
+    if let Some(shown) = guidance.and_then(|it| it.shown_condition(saves, fresh_saves, attempt)) {
+        outln!("shown: {}", shown.condition.name)?;
     }
     Ok(u8::from(!outcome.passed))
 }

@@ -1,32 +1,19 @@
-//! Checks a whole course, for `etcd-lab lessons check` and `etcd-lab export`.
+//! Prints the check of a whole course, for `etcd-lab lessons check` and `etcd-lab export`.
 
-use std::ops::RangeInclusive;
 use std::path::Path;
 use std::rc::Rc;
 
-use anyhow::{Error, Result, bail};
-use lab::{Lab, SessionOptions};
-use lesson::{CompiledLesson, Course, Problem, Sources};
+use anyhow::{Result, bail};
+use lesson::{CompiledLesson, Course, Problem, Scene, Sources};
 use primitives::plural;
-use prover::drills::check::{Fault, find_faults};
-use prover::lessons::{Report, verify_lesson};
-use prover::{Depth, puzzles};
+use prover::Depth;
+use prover::course::{Event, Item, Scope, is_within};
+use prover::lessons::Report;
 
 use super::links::{self, Target};
-use super::{describe_problem, describe_warning, is_within, print_unread, read_sources};
+use super::{describe_problem, describe_warning, print_unread, read_sources};
 use crate::output::{Progress, count, errln, outln};
 use crate::page::OwnLessons;
-
-/// The parts of a course that are run, and how thoroughly.
-pub(super) struct Scope<'s> {
-    /// A lesson, or a directory such as `exams/cka` or `drills`.
-    pub(super) only: Option<&'s str>,
-    pub(super) step: Option<&'s str>,
-    /// A list of such names, with commas.
-    pub(super) skipped: &'s str,
-    pub(super) seeds: RangeInclusive<u64>,
-    pub(super) depth: Depth,
-}
 
 /// Runs the course in `dir`, prints a report, and returns whether the course has passed.
 pub(super) fn check_course(dir: &str, scope: Scope<'_>, is_strict: bool) -> Result<bool> {
@@ -34,12 +21,12 @@ pub(super) fn check_course(dir: &str, scope: Scope<'_>, is_strict: bool) -> Resu
     if is_too_large {
         outln!("{dir}: the page refuses this course: {}", publish::PAGE_LIMITS)?;
     }
-    let mut checker = Checker::new(dir, scope, false)?;
-    checker.problems += usize::from(is_too_large);
-    checker.report_findings_of_compiler(is_strict)?;
-    checker.run()?;
+    let mut printer = Printer::new(dir, scope, false)?;
+    printer.problems += usize::from(is_too_large);
+    printer.report_findings_of_compiler(is_strict)?;
+    printer.run()?;
 
-    let Checker { scope, lessons, drills, others, mut problems, warnings, .. } = checker;
+    let Printer { scope, lessons, drills, others, mut problems, warnings, .. } = printer;
     match scope.only {
         _ if lessons + drills + others + problems > 0 => {}
         Some(id) => bail!("{dir} has no lesson '{id}'"),
@@ -66,15 +53,15 @@ pub(super) fn check_course(dir: &str, scope: Scope<'_>, is_strict: bool) -> Resu
 pub(crate) fn check_for_export(own: OwnLessons<'_>) -> Result<bool> {
     let depth = Depth::SolutionOnly;
     let scope = Scope { only: None, step: None, skipped: "", seeds: 1..=u64::MAX, depth };
-    let mut checker = Checker::new(own.dir.trim_end_matches('/'), scope, true)?;
-    let Compiled { sources, course } = &*checker.compiled;
+    let mut printer = Printer::new(own.dir.trim_end_matches('/'), scope, true)?;
+    let Compiled { sources, course } = &*printer.compiled;
     for (target, link) in links::check(sources, course) {
         if target == Target::Replaceable && !own.keeps_built_in {
-            errln!("{}", describe_warning(checker.dir, sources, &link));
+            errln!("{}", describe_warning(printer.dir, sources, &link));
         }
     }
-    checker.run()?;
-    Ok(checker.problems == 0)
+    printer.run()?;
+    Ok(printer.problems == 0)
 }
 
 struct Compiled {
@@ -83,7 +70,7 @@ struct Compiled {
     course: Course,
 }
 
-struct Checker<'c> {
+struct Printer<'c> {
     dir: &'c str,
     compiled: Rc<Compiled>,
     scope: Scope<'c>,
@@ -97,13 +84,13 @@ struct Checker<'c> {
     warnings: usize,
 }
 
-impl<'c> Checker<'c> {
-    fn new(dir: &'c str, scope: Scope<'c>, is_quiet: bool) -> Result<Checker<'c>> {
+impl<'c> Printer<'c> {
+    fn new(dir: &'c str, scope: Scope<'c>, is_quiet: bool) -> Result<Printer<'c>> {
         let (sources, built_in) = read_sources(dir)?;
         let mut course = publish::compile(&sources);
         course.scenes.retain(|scene| !built_in.contains(&scene.file().as_str()));
         let compiled = Compiled { sources, course }.into();
-        Ok(Checker {
+        Ok(Printer {
             dir,
             compiled,
             scope,
@@ -136,14 +123,6 @@ impl<'c> Checker<'c> {
 
     fn is_wanted(&self, Problem { file, .. }: &Problem) -> bool {
         self.scope.only.is_none_or(|id| !file.contains('/') || is_within(file, id))
-    }
-
-    fn is_selected(&self, id: &str) -> bool {
-        self.scope.only.is_none_or(|only| is_within(id, only))
-    }
-
-    fn is_skipped(&self, id: &str) -> bool {
-        self.scope.skipped.split(',').any(|skipped| is_within(id, skipped))
     }
 
     fn report_findings_of_compiler(&mut self, is_strict: bool) -> Result<()> {
@@ -179,129 +158,60 @@ impl<'c> Checker<'c> {
                 self.fail(&problem)?;
             }
         }
-        let all = [
-            course.lessons.len(),
-            course.scenarios.len(),
-            course.scenes.len(),
-            course.drills.len(),
-        ];
-        let total: usize = self.scope.only.map_or(all.iter().sum(), |_| 1);
-        let progress = Progress::bar(total as u64, "");
-        self.run_lessons(course, &progress)?;
-        if self.scope.only.is_none() {
-            self.run_scenes(course, &progress)?;
-            self.run_puzzles(sources, course)?;
-        }
-        self.run_drills(sources, course, &progress)
+
+        let total = course.lessons.len()
+            + course.scenarios.len()
+            + course.scenes.len()
+            + course.catalogue.puzzles.len()
+            + course.drills.len();
+        let progress = Progress::bar(self.scope.only.map_or(total as u64, |_| 1), "");
+        self.scope.clone().run(sources, course, &mut |event| self.report(event, &progress))
     }
 
-    fn run_lessons(&mut self, course: &Course, progress: &Progress) -> Result<()> {
-        let lessons = course.lessons.iter().map(|compiled| {
-            let id = compiled.lessons.first().map_or("", |lesson| lesson.id.as_str());
-            (id, vec![(String::new(), compiled)])
-        });
-        let seeds = self.scope.seeds.clone();
-        let scenarios = course.scenarios.iter().map(|scenario| {
-            // The first seeds select the variants in order, and later ones only repeat them.
-            let variants = (1..).zip(&scenario.variants).filter(|(seed, _)| seeds.contains(seed));
-            let variants = variants.map(|(seed, compiled)| (format!(" seed {seed}"), compiled));
-            (scenario.dir.as_str(), variants.collect())
-        });
-        for (id, variants) in lessons.chain(scenarios) {
-            if !self.is_selected(id) {
-                continue;
+    fn report(&mut self, event: Event<'_>, progress: &Progress) -> Result<()> {
+        match event {
+            Event::Began(item, name) => {
+                progress.advance();
+                progress.set_message(format_args!("{name}"));
+                match item {
+                    Item::Lesson => self.lessons += 1,
+                    Item::Drill => self.drills += 1,
+                    Item::Scene | Item::Puzzle => self.others += 1,
+                }
+                Ok(())
             }
-            progress.advance();
-            if self.is_skipped(id) {
-                self.print(&format!("{id:<4} skipped"))?;
-                continue;
+            Event::Skipped(item, name) => {
+                progress.advance();
+                if item == Item::Lesson {
+                    self.print(&format!("{name:<4} skipped"))
+                } else {
+                    Ok(())
+                }
             }
-            self.lessons += usize::from(!variants.is_empty());
-            for (seed, compiled) in variants {
-                progress.set_message(format_args!("{id}{seed}"));
-                let Scope { step, depth, .. } = self.scope;
-                let (report, problems) =
-                    verify_lesson(compiled, step, depth).map_err(Error::msg)?;
-                report.warnings.iter().try_for_each(|it| self.warn(it))?;
-                problems.iter().try_for_each(|it| self.fail(it))?;
-                self.print(&format_report_line(&format!("{id}{seed}"), compiled, &report))?;
+            Event::Problem(problem) => self.fail(&problem),
+            Event::Warning(warning) => self.warn(&warning),
+            Event::LessonRan { name, compiled, report } => {
+                self.print(&format_report_line(&name, compiled, report))
             }
+            Event::SceneHolds { scene, after_s } => self.print(&format_scene_line(scene, after_s)),
+            Event::PuzzleSolved(line) => self.print(&line),
+            Event::DrillPassed(id) => self.print(&format!("drill {id}: its solution passes")),
         }
-        Ok(())
     }
+}
 
-    fn run_scenes(&mut self, course: &Course, progress: &Progress) -> Result<()> {
-        for scene in &course.scenes {
-            let lesson_data::Scene { name, options, .. } = &scene.scene;
-            progress.advance();
-            if self.is_skipped(&format!("scenes/{name}")) {
-                continue;
-            }
-            let size = match options.machines.len() {
-                0 => count(options.members as usize, "member"),
-                machines => count(machines, "machine"),
-            };
-            progress.set_message(format_args!("scene {name}"));
-            self.others += 1;
-            match prover::scenes::check_each_command(scene)
-                .and_then(|()| prover::scenes::check(scene))
-            {
-                Ok(seconds) => self.print(&format!(
-                    "scene {name}: etcd {}, {size}, {} {} after {seconds} virtual s",
-                    options.profile,
-                    count(scene.start_checks.len(), "check"),
-                    plural(scene.start_checks.len() as u64, "holds", "hold"),
-                ))?,
-                Err(problems) => problems.iter().try_for_each(|it| self.fail(it))?,
-            }
-        }
-        Ok(())
-    }
-
-    fn run_puzzles(&mut self, sources: &Sources, course: &Course) -> Result<()> {
-        let judge = Lab::try_new(SessionOptions::default())?;
-        for card in &course.catalogue.puzzles {
-            self.others += 1;
-            let file = format!("puzzles/{}.toml", card.id);
-            match puzzles::prove_file(&judge, sources, &file, &mut String::new()) {
-                Ok(line) => self.print(&line)?,
-                Err(problem) => self.fail(&problem)?,
-            }
-        }
-        Ok(())
-    }
-
-    fn run_drills(
-        &mut self,
-        sources: &Sources,
-        course: &Course,
-        progress: &Progress,
-    ) -> Result<()> {
-        for pattern in &course.drills {
-            let id = &pattern.id;
-            let path = format!("drills/{id}");
-            if !self.is_selected(&path) {
-                continue;
-            }
-            progress.advance();
-            if self.is_skipped(&path) {
-                continue;
-            }
-            progress.set_message(format_args!("drill {id}"));
-            self.drills += 1;
-            let faults = find_faults(pattern, self.scope.depth);
-            if faults.iter().all(|it| it.is_editorial) {
-                self.print(&format!("drill {id}: its solution passes"))?;
-            }
-            for Fault { text, is_editorial, run } in faults {
-                let (file, line) = sources.locate_drill(id).unwrap_or_default();
-                let text = format!("drill {id}{run}: {text}");
-                let problem = Problem { file: file.into(), line, text };
-                if is_editorial { self.warn(&problem) } else { self.fail(&problem) }?;
-            }
-        }
-        Ok(())
-    }
+fn format_scene_line(scene: &Scene, after_s: u64) -> String {
+    let lesson_data::Scene { name, options, .. } = &scene.scene;
+    let size = match options.machines.len() {
+        0 => count(options.members as usize, "member"),
+        machines => count(machines, "machine"),
+    };
+    format!(
+        "scene {name}: etcd {}, {size}, {} {} after {after_s} virtual s",
+        options.profile,
+        count(scene.start_checks.len(), "check"),
+        plural(scene.start_checks.len() as u64, "holds", "hold"),
+    )
 }
 
 /// A lesson's line in the report.

@@ -51,7 +51,7 @@ pub(super) fn run(args: &Args) -> Result<u8> {
     let offset = args.offset % every;
     let scenarios = course.scenarios.iter().filter_map(|it| it.variants.first());
     let is_wanted = |it: &&CompiledLesson| {
-        only.is_none_or(|ids| ids.split(',').any(|id| super::is_within(&it.manifest, id)))
+        only.is_none_or(|ids| ids.split(',').any(|id| prover::course::is_within(&it.manifest, id)))
     };
 
     let mut made = 0;

@@ -16,8 +16,9 @@ use prover::Depth;
 
 use crate::output::{count, outln};
 use crate::scenes;
+use check::check_course;
 pub(crate) use check::check_for_export;
-use check::{Scope, check_course};
+use prover::course::Scope;
 
 const BUILT_IN_INDEX: &str = include_str!("../../../../../lessons/index.toml");
 
@@ -64,6 +65,9 @@ pub(crate) struct CheckArgs {
     /// Run mutations of the etcdctl solutions instead of the other ways
     #[arg(long, conflicts_with = "quick")]
     mutations: bool,
+    /// Run pairs of wrong ways, edits in vi and nano, and usage errors instead of the other ways
+    #[arg(long, conflicts_with_all = ["quick", "mutations"])]
+    sequences: bool,
     /// Check only this step; use it with --lesson
     #[arg(long, value_name = "ID")]
     step: Option<String>,
@@ -91,6 +95,7 @@ fn check(args: &CheckArgs) -> Result<u8> {
         depth: match (args.quick, args.mutations) {
             (true, _) => Depth::SolutionOnly,
             (_, true) => Depth::Mutations,
+            _ if args.sequences => Depth::Sequences,
             _ => Depth::AllWays,
         },
     };
@@ -126,12 +131,6 @@ pub(crate) fn describe_unread(root: &str, unread: &[Unread]) -> Vec<String> {
 
 pub(crate) fn print_unread(root: &str, unread: &[Unread]) -> Result<()> {
     describe_unread(root, unread).iter().try_for_each(|line| Ok(outln!("{line}")?))
-}
-
-/// Whether the path is `dir` or is below it.
-fn is_within(path: &str, dir: &str) -> bool {
-    let rest = path.strip_prefix(dir.trim_end_matches('/'));
-    rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 /// Parses `N` or `FROM-TO`.

@@ -36,8 +36,23 @@ pub(crate) struct Args {
     /// It names the only view that the page has.
     #[arg(long = "view", value_parser = ["simple"], hide = true)]
     _view: Option<String>,
+    /// An http, https or mailto address to which "Report a problem" links
+    #[arg(long, value_name = "URL", value_hint = ValueHint::Url, value_parser = parse_address)]
+    report_to: Option<String>,
     #[command(flatten)]
     page: PageArgs,
+}
+
+/// Returns the address as the value of an HTML attribute.
+fn parse_address(url: &str) -> Result<String> {
+    let rest = ["https://", "http://", "mailto:"].iter().find_map(|it| url.strip_prefix(it));
+    if rest.is_none_or(str::is_empty) {
+        bail!("it must begin with https://, http:// or mailto:");
+    } else if url.contains(|it: char| it.is_whitespace() || it.is_control() || "\"<>".contains(it))
+    {
+        bail!("spaces, quotes and angle brackets must be percent-encoded");
+    }
+    Ok(url.replace('&', "&amp;"))
 }
 
 pub(crate) fn run(args: &Args) -> Result<u8> {
@@ -57,6 +72,9 @@ pub(crate) fn run(args: &Args) -> Result<u8> {
             return Ok(1);
         }
         page = changed;
+    }
+    if let Some(address) = &args.report_to {
+        page.set_root_attribute("data-report", address)?;
     }
     page.insert("LICENSE", LICENCE);
     page.0.remove(FILE_LIST);

@@ -1,12 +1,13 @@
 //! Runs each drill with its solutions, its wrong answers and the
-//! [mutations](crate::mutations) of its solution.
+//! [mutations](crate::mutations) of its solution, and in [sequences](crate::sequences).
 
 use std::collections::BTreeSet;
 
 use drills::Pattern;
-use host_query::Drill;
+use host_query::{Drill, ReasonOrigin};
 use lab::{InProcess, Lab, Micros};
 use proto::Profile;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use session_input::PROFILES_COMPARED;
 
@@ -14,6 +15,7 @@ use super::LINE_US_MAX;
 use crate::Depth;
 use crate::drills::{attempt_drill, begin_drill, format_unmet_goals};
 use crate::mutations::{Setting, mutate};
+use crate::sequences::{Task, Verdict, Way, interrupt, reads_output};
 use crate::session::{LEADER_TIMEOUT_US, SECOND_US};
 use crate::{fork, start_script};
 
@@ -51,6 +53,7 @@ pub struct Counts {
     pub equivalents: usize,
     pub changes: usize,
     pub excused: usize,
+    pub sequences: usize,
     /// The wrong answers and changes that failed.
     pub rejected: Vec<Rejection>,
 }
@@ -152,7 +155,7 @@ impl<'p> Trial<'p> {
         let pattern = self.pattern;
         let seed = self.drill.seed;
         let typed = pattern.values(seed).fill_placeholders(template);
-        let attempt = |session: &mut InProcess| {
+        self.on_copy(|session| {
             let (reasons, feedback) = match attempt_drill(session, &typed, timeout_us) {
                 Ok((evaluation, _)) if evaluation.passes() => return None,
                 Ok((evaluation, error)) => {
@@ -168,10 +171,6 @@ impl<'p> Trial<'p> {
                 is_vague: feedback.as_ref().is_none_or(|it| it.is_vague),
                 feedback: feedback.map(|it| it.text().to_string()),
             })
-        };
-        fork::run_in_child(|| attempt(&mut self.session)).unwrap_or_else(|| {
-            let begun = begin_drill(&self.drill, self.release);
-            attempt(&mut begun.expect("the same set-up has succeeded before").0)
         })
     }
 
@@ -188,10 +187,14 @@ impl<'p> Trial<'p> {
         if depth == Depth::SolutionOnly {
             return Vec::new();
         }
+        if depth == Depth::Sequences {
+            return self.check_sequences(counts, needed_excuses);
+        }
         let mut faults = self.check_listed_answers(counts);
         if depth == Depth::AllWays {
             return faults;
         }
+        faults.extend(self.check_sequences(counts, needed_excuses));
 
         let profile = Profile::parse(self.release).expect("the file's releases are valid");
         let setting = Setting {
@@ -224,6 +227,71 @@ impl<'p> Trial<'p> {
             }
         }
         faults
+    }
+
+    fn check_sequences(
+        &mut self,
+        counts: &mut Counts,
+        needed: &mut BTreeSet<String>,
+    ) -> Vec<Fault> {
+        let pattern = self.pattern;
+        let values = pattern.values(self.drill.seed);
+        let way =
+            |text: &str| Way::from_iter(values.fill_placeholders(text).lines().map(String::from));
+        let findings = Task {
+            solution: way(&pattern.solution),
+            wrong_ways: pattern.wrong_attempts.iter().map(|it| way(&it.typed)).collect(),
+            checks: pattern.goals.iter().map(|it| it.check.as_str()).collect(),
+            excuses: pattern.excuses.keys().cloned().collect(),
+            takes_all_pairs: true,
+            run: &mut |ways| self.run_sequence(ways),
+        }
+        .check();
+        counts.sequences += findings.runs;
+        needed.extend(findings.needed_excuses);
+        findings.faults.into_iter().map(Fault::new).collect()
+    }
+
+    /// Types answers one after the other in a copy of the session, until one passes.
+    fn run_sequence(&mut self, ways: &[&Way]) -> Vec<Verdict> {
+        let pattern = self.pattern;
+        let seed = self.drill.seed;
+        self.on_copy(|session| {
+            let mut verdicts = Vec::new();
+            for way in ways {
+                let Ok((evaluation, _)) = attempt_drill(
+                    session,
+                    &String::from_iter(way.iter().map(|it| format!("{it}\n"))),
+                    LINE_US_MAX,
+                ) else {
+                    break;
+                };
+                let feedback = pattern.feedback(seed, &evaluation);
+                let mut goals = pattern.goals.iter().zip(&evaluation.goals);
+                verdicts.push(Verdict {
+                    passed: evaluation.passes(),
+                    feedback: feedback.as_ref().map(|it| it.text().to_string()).unwrap_or_default(),
+                    is_about_start: feedback.as_ref().is_some_and(|it| {
+                        let goal = &evaluation.goals[it.goal];
+                        goal.origin == ReasonOrigin::Start && goal.reason == it.sentence.to_string()
+                    }),
+                    needs_reset: feedback.is_some_and(|it| it.needs_reset),
+                    lacks_output: goals.any(|(goal, view)| !view.met && reads_output(&goal.check)),
+                });
+                if evaluation.passes() {
+                    break;
+                }
+                interrupt(session);
+            }
+            verdicts
+        })
+    }
+
+    fn on_copy<T: Serialize + DeserializeOwned>(&mut self, run: impl Fn(&mut InProcess) -> T) -> T {
+        fork::run_in_child(|| run(&mut self.session)).unwrap_or_else(|| {
+            let begun = begin_drill(&self.drill, self.release);
+            run(&mut begun.expect("the same set-up has succeeded before").0)
+        })
     }
 
     /// Runs the alternatives, the wrong answers and the faulty command of a repair.

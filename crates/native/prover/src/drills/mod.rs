@@ -8,8 +8,10 @@ use std::sync::LazyLock;
 
 use drills::Pattern;
 use etcdctl::outline::Api;
-use host_query::{Drill, StepEvaluation};
+use host_query::{AttemptOutcome, Drill, StepEvaluation};
 use lab::{InProcess, Lab, Micros};
+
+use crate::session::SECOND_US;
 
 /// Timeout for the set-up, in virtual time.
 const SETUP_US_MAX: Micros = 120_000_000;
@@ -78,13 +80,19 @@ pub fn attempt_drill(
 ) -> Result<(StepEvaluation, Option<String>), String> {
     let lines = Vec::from_iter(typed.lines().map(String::from));
     let mut passed = None;
-    let entered = session.enter_observed(&lines, timeout_us, &mut |session, events| {
+    let entered = crate::editing::enter(session, &lines, timeout_us, &mut |session, events| {
         if events.is_none() && passed.is_none() {
             passed = Some(session.judge()?).filter(StepEvaluation::passes);
         }
         Ok(())
     });
-    Ok((passed.map_or_else(|| session.judge(), Ok)?, entered.err()))
+    let mut evaluation = passed.map_or_else(|| session.judge(), Ok)?;
+    // A command that waits for input gets its feedback a little later.
+    while evaluation.attempt == AttemptOutcome::Running && !evaluation.passes() {
+        session.run_until(session.lab().now() + SECOND_US);
+        evaluation = session.judge()?;
+    }
+    Ok((evaluation, entered.err()))
 }
 
 /// Why the goals are not met, one after the other.

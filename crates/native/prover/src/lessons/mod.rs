@@ -4,12 +4,12 @@
 //! One session plays the lesson's solutions. Every other attempt runs on a [fork] of it.
 //! Without `fork`, replaying the earlier solutions in a new session recreates the same state.
 
+mod mutations;
 mod offers;
+mod sequences;
 
 use std::cell::Cell;
-use std::collections::BTreeMap;
 
-use etcdctl::outline::Api;
 use host_query::StepEvaluation;
 use lab::{InProcess, Lab, LabEvent, Micros};
 use lesson::{CompiledLesson, Problem, StepTests};
@@ -18,9 +18,8 @@ use practice::{Condition, Experiment, Guidance};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::mutations::{Setting, mutate};
 use crate::session::{LEADER_TIMEOUT_US, PUBLISH_US, SECOND_US};
-use crate::{Depth, fork, start_script};
+use crate::{Depth, editing, fork, start_script};
 
 const ANSWER_US: u64 = 1_000_000;
 /// How often the goals are checked while waiting for them.
@@ -227,6 +226,8 @@ impl Verifier<'_> {
             problems = self.check_ways(session, at, warnings);
         } else if depth == Depth::Mutations {
             problems = self.check_mutations(session, at);
+        } else if depth == Depth::Sequences {
+            problems = self.check_sequences(session, at);
         }
         let outcome =
             self.attempt_step(session, at, &self.lesson.steps[at].solution).map_err(problem)?;
@@ -243,7 +244,8 @@ impl Verifier<'_> {
             // The page goes on watching after the step has passed, and the next step need not wait.
             problems.extend(self.check_on_copy(session, at + 1, |copy| {
                 let mut later = Outcome { output: outcome.output.clone(), ..Outcome::default() };
-                let waited = self.wait_until(copy, at, &mut later, |it| it.evidence.is_some());
+                let waited = self
+                    .wait_until(copy, self.settle_us(at), &mut later, |it| it.evidence.is_some());
                 waited.and_then(|()| self.check_prediction(at, &later)).err().map(problem)
             }));
         } else {
@@ -309,67 +311,6 @@ impl Verifier<'_> {
                     .expect("the same inputs have succeeded before"),
             )
         })
-    }
-
-    /// Checks the mutations of a solution that runs etcdctl. An entry that the step does not need only
-    /// shows something, so its changes are left out.
-    fn check_mutations(&self, session: &mut InProcess, at: usize) -> Vec<Problem> {
-        let solution = self.lesson.steps[at].solution.join("\n");
-        if !solution.contains("etcdctl ") && !solution.contains("etcdutl ") {
-            return Vec::new();
-        }
-        let options = &self.lesson.options;
-        let profile = proto::Profile::parse(&options.profile).expect("the session has started");
-        let earlier = self.lesson.steps[..at].iter().flat_map(|step| &step.solution);
-        let earlier =
-            String::from_iter(self.lesson.start.iter().chain(earlier).map(String::as_str));
-        let uses_v2 = earlier
-            .rsplit_once("export ETCDCTL_API=")
-            .map_or(options.profile == "3.3", |it| it.1.starts_with('2'));
-        let setting = Setting {
-            profile,
-            api: if uses_v2 { Api::V2 } else { Api::V3 },
-            has_other_endpoint: false,
-        };
-
-        // A failure is a problem with its reasons.
-        let mut feedback = |text: &str| {
-            let lines = Vec::from_iter(text.lines().map(String::from));
-            let failure = |copy: &mut InProcess| match self.attempt_step(copy, at, &lines) {
-                Ok(outcome) if outcome.passed => None,
-                Ok(outcome) => {
-                    Some(self.step_problem(at, &format_unmet_goals(&outcome.evaluation)))
-                }
-                Err(text) => Some(self.step_problem(at, &text)),
-            };
-            self.check_on_copy(session, at, failure).pop()
-        };
-
-        let mut problems = Vec::new();
-        let mut is_needed = BTreeMap::new();
-        for mutation in mutate(&solution, setting) {
-            let name = &mutation.name;
-            let is_illustration = mutation.without_entry.is_some_and(|text| {
-                !*is_needed.entry(text).or_insert_with_key(|text| feedback(text).is_some())
-            });
-            if is_illustration || self.ways[at].excuses.contains(name) {
-                continue;
-            }
-            match (feedback(&mutation.text), mutation.is_equivalent) {
-                (Some(failure), true) => {
-                    let text = format!(
-                        "{} (after the equivalent {name:?}: {:?})",
-                        failure.text, mutation.text
-                    );
-                    problems.push(Problem { text, ..failure });
-                }
-                (None, false) => {
-                    problems.push(self.step_problem(at, &format!("the change {name:?} passes")))
-                }
-                _ => {}
-            }
-        }
-        problems
     }
 
     /// Checks the right ways, the wrong ways, and the ways that trigger hints and dead ends.
@@ -560,10 +501,21 @@ impl Verifier<'_> {
         at: usize,
         lines: &[String],
     ) -> Result<Outcome, String> {
+        let mut outcome = self.enter_attempt(session, lines)?;
+        self.wait_until(session, self.settle_us(at), &mut outcome, |it| it.passed)?;
+        Ok(outcome)
+    }
+
+    fn settle_us(&self, at: usize) -> Micros {
+        Micros::from(self.ways[at].settle_s) * SECOND_US
+    }
+
+    /// Enters lines, and checks the goals whenever the page would.
+    fn enter_attempt(&self, session: &mut InProcess, lines: &[String]) -> Result<Outcome, String> {
         let mut outcome = Outcome::default();
         let mut next_check_us = session.lab().now() + CHECK_INTERVAL_US;
         outcome.status =
-            session.enter_observed(lines, self.line_timeout_us, &mut |session, events| {
+            editing::enter(session, lines, self.line_timeout_us, &mut |session, events| {
                 events.into_iter().flatten().for_each(|event| outcome.record_event(event));
                 let is_due = match self.grading {
                     Grading::AfterEachLine => events.is_none(),
@@ -579,19 +531,18 @@ impl Verifier<'_> {
         if self.grading == Grading::AtEnd {
             outcome.evaluate_goals(session)?;
         }
-        self.wait_until(session, at, &mut outcome, |it| it.passed)?;
         Ok(outcome)
     }
 
-    /// Checks the goals until `is_over` holds or the step's `settle_s` has passed.
+    /// Checks the goals until `is_over` holds or the time has passed.
     fn wait_until(
         &self,
         session: &mut InProcess,
-        at: usize,
+        duration_us: Micros,
         outcome: &mut Outcome,
         is_over: fn(&Outcome) -> bool,
     ) -> Result<(), String> {
-        let until = session.lab().now() + Micros::from(self.ways[at].settle_s) * SECOND_US;
+        let until = session.lab().now() + duration_us;
         // While a lesson's clock is paused, waiting cannot change the result.
         let is_held = session.is_held() && self.grading == Grading::AfterEachLine;
         while !is_over(outcome) && !is_held && session.lab().now() < until {

@@ -48,7 +48,7 @@ impl Verifier<'_> {
 
         // The Run button pastes all lines at once.
         let mut outcome = self.run_attempt(session, at, &[offer.join("\n")])?;
-        self.wait_until(session, at, &mut outcome, |it| it.evidence.is_some())?;
+        self.wait_until(session, self.settle_us(at), &mut outcome, |it| it.evidence.is_some())?;
         if outcome.evidence.is_none() {
             return Err(format!(
                 "it prints {:?}",

@@ -26,8 +26,6 @@ pub(crate) enum SessionEvent {
     InputRecorded,
     /// A command ended, with its exit status.
     CommandFinished(u64, i32),
-    /// A command has got a tip.
-    Tip,
     /// An action finished.
     ActionFinished(u64),
     /// The input is incomplete and needs another line.
@@ -49,7 +47,6 @@ impl SessionEvent {
             }) => SessionEvent::StepReplayed,
             FromLab::Session(Event::Recorded { .. }) => SessionEvent::InputRecorded,
             FromLab::Done { call, code, .. } => SessionEvent::CommandFinished(*call, *code),
-            FromLab::Hint { .. } => SessionEvent::Tip,
             FromLab::Acted { call, .. } => SessionEvent::ActionFinished(*call),
             FromLab::Unfinished { .. } => SessionEvent::LineUnfinished,
             FromLab::Taken { call, .. } => SessionEvent::LineConsumed(*call),
@@ -84,6 +81,8 @@ pub(crate) enum Signal {
     /// The user has entered the script's next command, which the activity now plays.
     FollowScript,
     EmptyLine,
+    /// The user has asked for a tip that gives the solution away.
+    TipRevealed,
     /// The user has opened a view of the cluster.
     ViewOpened,
     /// A program is about to act, and does not expect to press Play.

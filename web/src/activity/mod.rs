@@ -15,6 +15,7 @@ pub(crate) mod learner;
 pub(crate) mod lesson;
 pub(crate) mod link;
 pub(crate) mod puzzle;
+mod report;
 pub(crate) mod rules;
 pub(crate) mod screen;
 pub(crate) mod slide;

@@ -7,6 +7,7 @@ use crate::browser::language::say;
 use crate::views::Height;
 use host_query::{Offer, OtherCluster, Tip};
 use session_input::Action;
+use std::rc::Rc;
 
 /// The default is the playground's.
 #[derive(Default)]
@@ -37,6 +38,9 @@ pub(crate) struct Screen {
     /// What the primary button sends. Its shortcut sends the same.
     pub(crate) primary: Option<Message>,
     pub(crate) tips: Tips,
+    /// The lines of the solution that the learner has yet to find. A tip that gives one away waits
+    /// for a click.
+    pub(crate) withheld: Rc<[String]>,
     pub(crate) replays: Replays,
 
     /// The diagram shows values, because logs and terms have not been introduced.

@@ -86,6 +86,10 @@ impl State {
                     arrival.transcript.into_iter().filter_map(|it| filter(tips, it)).collect();
                 Some(Event::FromLab(FromLab::Session(Arrived(arrival))))
             }
+            done @ Event::FromLab(FromLab::Done { .. }) => {
+                self.workbench.terminal.withheld = self.screen().withheld;
+                Some(done)
+            }
             Event::Replay(built @ ReplayEvent::Built(_)) => return self.begin_replay(built),
             event => Some(event),
         };

@@ -8,6 +8,7 @@
 use super::comparison::render_comparison;
 use super::controller::handle::ControllerHandle;
 use super::controller::second_module::{LazyFunctions, Loader, load_second_module};
+use super::share::report::Report;
 use super::share::view::Share;
 use super::snapshot::view::SnapshotExplorer;
 use super::timeline::seek_progress::render_seek_progress;
@@ -210,7 +211,12 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         }
         LazyComponent::SeekProgress => render_seek_progress(&controller, state),
         LazyComponent::Share => {
-            html! { <Share {controller} open={state.page.dialog == Dialog::Share} /> }
+            html! {
+                <>
+                    <Share controller={controller.clone()} open={state.page.dialog == Dialog::Share} />
+                    <Report {controller} open={state.page.dialog == Dialog::Report} />
+                </>
+            }
         }
         LazyComponent::SetupNotice => render_terminal_notice(&controller, state),
         LazyComponent::Snapshot => html! {

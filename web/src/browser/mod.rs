@@ -13,11 +13,14 @@ pub(crate) fn now_ms() -> u64 {
     js_sys::Date::now() as u64
 }
 
+/// A day begins at four in the morning, so that one late sitting is one day.
+const DAY_START_MS: f64 = 4.0 * 3_600_000.0;
+
 /// Days since 1970 in the local time zone.
 pub(crate) fn today() -> u32 {
     let now = js_sys::Date::new_0();
     let local_ms = now.get_time() - now.get_timezone_offset() * 60_000.0;
-    (local_ms / 86_400_000.0) as u32
+    ((local_ms - DAY_START_MS) / 86_400_000.0) as u32
 }
 
 /// Keeps drill seeds short enough to read aloud.

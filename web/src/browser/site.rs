@@ -48,6 +48,11 @@ pub(crate) fn has_content(category: Category) -> bool {
     root_attribute("data-missing").is_none_or(|missing| !missing.contains(name))
 }
 
+/// Where `etcd-lab export --report-to` wants problems to be reported.
+pub(crate) fn report_address() -> Option<String> {
+    root_attribute("data-report")
+}
+
 /// `None` in native tests, which have no document.
 fn root_attribute(name: &str) -> Option<String> {
     cfg!(target_arch = "wasm32").then(document_element)?.get_attribute(name)

@@ -22,6 +22,8 @@ pub(crate) enum TerminalRequest {
     Enter(String),
     /// A click on a tip's button.
     Offer(host_query::Offer),
+    /// Shows the tips that would solve the task.
+    RevealTips,
     /// Makes the pane of this console the active one.
     Activate(Rc<str>),
     /// Opens a second pane.

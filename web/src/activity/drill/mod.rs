@@ -48,7 +48,7 @@ pub(crate) struct DrillState {
     is_mistake_pending: bool,
     /// The learner has opened a view or an explanation.
     has_looked: bool,
-    /// A tip has offered the solution.
+    /// The learner has asked for a tip that gives the solution away.
     was_tipped: bool,
     /// The wall time of the pass.
     passed_ms: u64,
@@ -116,6 +116,11 @@ impl DrillState {
             primary: (self.phase == Phase::Passed).then(|| DrillEvent::Next.into()),
             // A tip could answer a look-up.
             tips: if self.hides_answer() { Tips::None } else { Tips::Within { v2, v3: !v2 } },
+            withheld: solution
+                .filter(|_| !(self.is_over() || self.was_helped() || self.shows_solution))
+                .iter()
+                .flat_map(|it| it.lines().map(String::from))
+                .collect(),
             replays: if is_calm || self.stage(state) != Stage::Whole {
                 Replays::Skip
             } else {

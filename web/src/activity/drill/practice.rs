@@ -157,14 +157,16 @@ impl<'p> Practice<'p> {
 
     fn render_overview(&self) -> Html {
         let set = self.knowledge.choose_set(Focus::Today);
-        let reviews = self.knowledge.reviews();
-        let due = set.iter().filter(|it| reviews.contains(it)).count();
+        let (due, in_set) = self.knowledge.count_due(&set);
         let days = self.learner.drills.days();
         let day = days.range(..today()).count() + 1;
         let title = match due {
             _ if days.is_empty() => fill("Practise etcdctl", &[]),
-            0 => fill("Day {0} of practice", &[&day]),
-            _ => fill("Day {0}: {1} to review, {2} new", &[&day, &due, &(set.len() - due)]),
+            _ if due == 0 || self.knowledge.reviews().is_empty() => {
+                fill("Day {0} of practice", &[&day])
+            }
+            1 => fill("Day {0}: {1} command is due, {2} in this set", &[&day, &due, &in_set]),
+            _ => fill("Day {0}: {1} commands are due, {2} in this set", &[&day, &due, &in_set]),
         };
         let has_translations = self.patterns.iter().any(|it| it.kind == drills::Kind::Translate);
 

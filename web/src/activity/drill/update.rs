@@ -2,7 +2,6 @@
 
 use super::{DrillState, Phase};
 use crate::activity::event::{ActivityEvent, SessionEvent, Signal};
-use crate::activity::guide::attempt::{is_preparation, was_offered};
 use crate::activity::guide::step::Checks;
 use crate::activity::learner::add_drill_result;
 use crate::activity::learner::drill_results::Outcome;
@@ -19,7 +18,8 @@ use crate::session::section::Section;
 use crate::views::Tab;
 use drills::{Pattern, View, handle_request};
 use frame::ToLab;
-use host_query::{Drill, DrillQuery, StepEvaluation};
+use host_query::command_line::asks_for_help;
+use host_query::{AttemptOutcome, Drill, DrillQuery, StepEvaluation};
 use session_input::{Action, Moment, RecordedInput, SessionInput, Speed};
 use std::rc::Rc;
 
@@ -123,6 +123,7 @@ pub(crate) fn handle(update: &mut DrillUpdate<'_>, event: ActivityEvent) {
             go_on(update)
         }
         ActivityEvent::Signal(Signal::ViewOpened) => count_look(update),
+        ActivityEvent::Signal(Signal::TipRevealed) => save_help(update, |it| it.was_tipped = true),
         ActivityEvent::Signal(Signal::Stalled(text)) => {
             if drill.setup_call.is_some() {
                 update.push(Effect::Input(Input::Interrupt { host: HOST.into() }));
@@ -157,10 +158,6 @@ fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEvent) {
             update.drill_mut().setup_call = None;
             update.begin_checks(task.id.clone(), task.step.clone());
         }
-        SessionEvent::Tip if is_open => {
-            let solution = drill.drill.as_ref().and_then(|it| it.solution.lines().next_back());
-            count_tip(update, solution.unwrap_or_default());
-        }
         SessionEvent::CommandFinished(call, _)
             if is_open
                 && update
@@ -168,7 +165,7 @@ fn on_session_event(update: &mut DrillUpdate<'_>, event: &SessionEvent) {
                     .terminal
                     .console
                     .block(*call)
-                    .is_some_and(|it| is_preparation(&it.line)) =>
+                    .is_some_and(|it| asks_for_help(&it.line)) =>
         {
             update.check_goals()
         }
@@ -378,13 +375,6 @@ fn open_task(update: &mut DrillUpdate<'_>) {
     }
 }
 
-/// A tip that offers a line which solves the drill counts as a hint.
-fn count_tip(update: &mut DrillUpdate<'_>, solving_line: &str) {
-    if was_offered(update.state, usize::MAX, &[], solving_line) {
-        save_help(update, |drill| drill.was_tipped = true);
-    }
-}
-
 fn confirm_mistake(update: &mut DrillUpdate<'_>) {
     if update.drill().is_mistake_pending {
         save_help(update, |drill| (drill.has_mistake, drill.is_mistake_pending) = (true, false));
@@ -396,16 +386,15 @@ fn apply_evaluation(update: &mut DrillUpdate<'_>, evaluation: &StepEvaluation) {
         open_task(update);
         update.drill_mut().phase = Phase::Open;
     }
-    let last = update.state.terminal.console.blocks.last().map(|it| it.line.clone());
-    if let Some(line) = last.filter(|_| update.drill().phase == Phase::Open && evaluation.passes())
-    {
-        count_tip(update, &line);
-    }
     let checks = Checks::answered(&update.state.session.frame);
     let now_ms = update.env.now_ms;
     let drill = update.drill_mut();
     drill.checks = checks;
     drill.goals.clone_from(&evaluation.goals);
+    // A command that hangs is an attempt before it ends.
+    if matches!(evaluation.attempt, AttemptOutcome::Hanging(_)) {
+        drill.tries = drill.tries.max(1);
+    }
     let task = drill.pattern.as_ref().zip(drill.drill.as_ref());
     drill.feedback = task.and_then(|(pattern, it)| pattern.feedback(it.seed, evaluation));
     if drill.phase == Phase::Open && evaluation.passes() {

@@ -3,6 +3,7 @@
 use super::update::DrillEvent;
 use super::{DrillState, Phase};
 use crate::activity::guide::answer::AnswerField;
+use crate::activity::guide::report::render_report_item;
 use crate::activity::guide::setup::{SetupProgress, render_progress_bar};
 use crate::activity::handle::ActivityHandle;
 use crate::activity::learner::Learner;
@@ -122,6 +123,7 @@ fn render_header(props: &Props) -> Html {
                 button("drill-look", say("Show the cluster"))
                     .on_click(page.callback(DrillEvent::Look))
             }) }
+            { render_report_item(page) }
             { button("drill-leave", say("Leave the drill"))
                 .on_click(page.callback(DrillEvent::Leave)) }
         </>
@@ -217,11 +219,12 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
             </div>
         }
     };
+    let has_answer_field = drill_state.hides_answer() && pattern.accepts_typed_answer();
     let has_hint = drill_state.shows_nudge || drill_state.shows_hint;
     let outcome = say(match (drill_state.shows_solution, drill_state.was_helped()) {
         (true, _) => "You used the solution, so this drill will come back soon.",
         (_, true) if drill_state.shows_nudge || drill_state.shows_hint => "You used the hint.",
-        (_, true) if drill_state.was_tipped => "A tip gave the solution, which counts as a hint.",
+        (_, true) if drill_state.was_tipped => "You opened a tip, which counts as a hint.",
         (_, true) => "You opened a view, which counts as a hint.",
         _ => "You solved it without help.",
     });
@@ -237,8 +240,8 @@ fn render_task(props: &Props, drill: &Drill, pattern: &Pattern) -> Html {
             </p>
             <p class="prose" data-testid="drill-task">{ prose(&pattern.task) }</p>
             { render_code(&values, &pattern.code, "drill-code") }
-            <div class="goals" hidden={!drill_state.hides_answer()}>
-                if drill_state.hides_answer() {
+            <div class="goals" hidden={!has_answer_field}>
+                if has_answer_field {
                     <AnswerField
                         page={props.page.clone()}
                         name="answer"

@@ -9,9 +9,9 @@ use std::collections::BTreeMap;
 /// How a step was done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum StepOutcome {
-    /// The solution was played.
+    /// The lab has run the solution.
     Skipped,
-    /// After the last hint, which gives the whole command, or after viewing the solution.
+    /// After a hint, a tip that gives it away, or a look at the solution.
     Helped,
     Unaided,
 }
@@ -181,6 +181,17 @@ impl Progress {
 
     pub(crate) fn is_finished(&self, card: &LessonCard) -> bool {
         self.completed_steps(card) == card.steps.len()
+    }
+
+    /// How many of a lesson's steps only the lab has done.
+    pub(crate) fn skipped_steps(&self, card: &LessonCard) -> usize {
+        let outcomes = card.steps.iter().map(|step| self.step_outcome(&card.id, step));
+        outcomes.filter(|outcome| *outcome == Some(StepOutcome::Skipped)).count()
+    }
+
+    /// Whether the learner has done every step, with or without help.
+    pub(crate) fn is_solved(&self, card: &LessonCard) -> bool {
+        self.is_finished(card) && self.skipped_steps(card) == 0
     }
 
     pub(crate) fn is_empty(&self) -> bool {

@@ -13,8 +13,9 @@ const LESSON_DRILLS_MAX: usize = 3;
 pub(crate) struct Review<'c> {
     pub(crate) ids: Vec<String>,
     pub(crate) minutes: u32,
-    /// How many of the drills are due. The others are new.
+    /// How many commands are due, and how many of them these drills practise.
     pub(crate) due: usize,
+    pub(crate) due_in_set: usize,
     /// The lesson that has taught the first drill, if that is why it is due.
     pub(crate) lesson: Option<&'c LessonCard>,
 }
@@ -27,13 +28,14 @@ pub(crate) fn review<'c>(
     today: u32,
 ) -> Result<Review<'c>, Option<u32>> {
     let knowledge = results.knowledge(patterns, today);
-    let reviews = knowledge.reviews();
-    if !reviews.is_empty() {
+    if !knowledge.reviews().is_empty() {
         let set = knowledge.choose_set(Focus::Today);
+        let (due, due_in_set) = knowledge.count_due(&set);
         return Ok(Review {
             ids: set.iter().map(|it| it.id.clone()).collect(),
             minutes: set.iter().map(|it| u32::from(it.minutes)).sum(),
-            due: set.iter().filter(|it| reviews.contains(it)).count(),
+            due,
+            due_in_set,
             lesson: None,
         });
     }
@@ -43,12 +45,14 @@ pub(crate) fn review<'c>(
     let next_day =
         taught.first().map(|it| it.0).into_iter().chain(knowledge.next_review_day()).min();
     taught.retain(|it| it.0 <= today);
+    let due = taught.len();
     taught.truncate(LESSON_DRILLS_MAX);
     Ok(Review {
         lesson: Some(taught.first().ok_or(next_day)?.1),
         ids: taught.iter().map(|it| it.2.id.clone()).collect(),
         minutes: taught.iter().map(|it| u32::from(it.2.minutes)).sum(),
-        due: taught.len(),
+        due,
+        due_in_set: taught.len(),
     })
 }
 

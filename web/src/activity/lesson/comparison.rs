@@ -3,12 +3,14 @@
 //! Only the goals decide whether a step is passed. The comparison decides which button is the next
 //! action, and whether the reasons for unmet goals would correct a mistake or interrupt progress.
 
-use crate::activity::guide::attempt::is_preparation;
+use host_query::command_line::asks_for_help;
 
 /// Programs whose first argument names what they do.
 const WITH_VERB: [&str; 5] = ["etcdctl", "etcdutl", "kubectl", "systemctl", "kubeadm"];
 /// Their verbs that have verbs of their own.
 const GROUPS: [&str; 7] = ["lease", "member", "user", "role", "snapshot", "alarm", "endpoint"];
+/// The ways to change a file.
+const EDITORS: [&str; 5] = ["sed", "vi", "vim", "nano", "sudoedit"];
 /// The last words of commands that only look.
 const READS: [&str; 12] = [
     "get",
@@ -64,6 +66,9 @@ impl<'t> Command<'t> {
                 let is_group = words.clone().nth(1).is_some_and(|it| GROUPS.contains(&it));
                 words.take(if is_group { 3 } else { 2 }).collect()
             }
+            None if all.iter().find(|it| **it != "sudo").is_some_and(|it| EDITORS.contains(it)) => {
+                vec![EDITORS[0]]
+            }
             None => all.into_iter().take(1).collect(),
         };
         Command { text, words }
@@ -88,8 +93,7 @@ impl<'t> Command<'t> {
 
 fn commands(lines: &[String]) -> impl Iterator<Item = Command<'_>> {
     let texts = lines.iter().flat_map(|line| line.split(['\n', ';'])).map(str::trim);
-    let is_aside =
-        |text: &str| ASIDES.iter().any(|it| text.starts_with(it)) || is_preparation(text);
+    let is_aside = |text: &str| ASIDES.iter().any(|it| text.starts_with(it)) || asks_for_help(text);
     texts.filter(move |it| !is_aside(it)).map(Command::new).filter(|it| !it.words.is_empty())
 }
 
@@ -198,6 +202,16 @@ mod tests {
                 ("etcdctl lease grant 240\netcdctl put a b", Doubtful),
             ],
         );
+    }
+
+    #[test]
+    fn an_editor_is_an_attempt_like_sed() {
+        let restart = "systemctl restart etcd";
+        assert_standings(
+            "sed -i s/a/b/ f",
+            &[("sudo vi f", Doubtful), ("man vi", OnTheWay("sed -i s/a/b/ f"))],
+        );
+        assert_standings(&format!("sed -i s/a/b/ f\n{restart}"), &[("nano f", OnTheWay(restart))]);
     }
 
     #[test]

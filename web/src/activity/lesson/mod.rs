@@ -6,6 +6,7 @@
 pub(crate) mod assigned;
 mod comparison;
 pub(crate) mod exam;
+mod help;
 mod hold;
 pub(crate) mod incident;
 pub(crate) mod open;
@@ -19,7 +20,6 @@ pub(crate) mod timed;
 pub(crate) mod update;
 pub(crate) mod view;
 
-use super::guide::attempt::is_preparation;
 use super::guide::setup::SetupProgress;
 pub(crate) use super::guide::step::Phase;
 use super::guide::step::{Checks, HasStep};
@@ -32,11 +32,13 @@ use crate::widgets::ByIdentity;
 use assigned::Terms;
 use comparison::{Standing, compare};
 use exam::ExamState;
-use host_query::{GoalView, Value};
+use host_query::command_line::asks_for_help;
+use host_query::{AttemptOutcome, GoalView, Value};
 use lesson_data::library::Category;
 use lesson_data::{CardText, HighlightTarget, Lesson, LessonCard, LessonStep};
 pub(crate) use player::{ConsoleStatus, Player};
-use practice::{Condition, Experiment, Guidance};
+use practice::{Experiment, Guidance, ShownCondition};
+use primitives::Sentence;
 use sequence::Watching;
 use std::rc::Rc;
 
@@ -82,6 +84,9 @@ pub(crate) struct Run {
     pub(crate) goals: Vec<GoalView>,
     /// The current values of the step's saved expressions.
     pub(crate) observed: Rc<Vec<(String, Value)>>,
+    /// Those of them that hold because of the latest attempt, and what has become of that.
+    fresh_saves: Rc<[String]>,
+    attempt: AttemptOutcome,
     /// How many hints are shown.
     pub(crate) hints: usize,
     /// The learner has not acted since asking for the last hint.
@@ -113,6 +118,10 @@ pub(crate) struct Run {
     pub(crate) presentation: slides::Presentation,
     /// The learner skipped the step, so its solution is played.
     pub(crate) is_skipped: bool,
+    /// The `target` step is skipped once it is ready.
+    skips_target: bool,
+    /// The step whose solution the lab plays for a presenter.
+    presented_step: Option<usize>,
     /// The script of a [`timed`] step has been played, which passes it.
     is_played: bool,
     /// The step to start at. Earlier steps are played invisibly.
@@ -311,14 +320,12 @@ impl LessonState {
         self.guidance(run).is_some_and(|guidance| guidance.follows)
     }
 
-    /// The state hints or the dead end that the learner should see now.
-    pub(crate) fn visible_conditions(&self, run: &Run) -> Vec<&Condition> {
+    /// The state hint or the dead end that the learner should see now.
+    pub(crate) fn shown_condition(&self, run: &Run) -> Option<ShownCondition<'_>> {
         let is_open = run.phase == Phase::Open && !run.is_playing() && !run.goals.is_empty();
-        let guidance = self.guidance(run).filter(|_| is_open);
-        let mut shown =
-            guidance.map(|guidance| guidance.visible_conditions(&run.observed)).unwrap_or_default();
-        shown.retain(|condition| condition.is_dead_end || self.allows_help());
-        shown
+        let guidance = self.guidance(run).filter(|_| is_open)?;
+        let shown = guidance.shown_condition(&run.observed, &run.fresh_saves, &run.attempt)?;
+        (shown.condition.is_dead_end || self.allows_help()).then_some(shown)
     }
 
     /// Whether an ordinary lesson says what to do, so that the stage makes no suggestions.
@@ -342,19 +349,21 @@ impl LessonState {
     }
 
     pub(crate) fn is_in_dead_end(&self) -> bool {
-        self.visible_conditions(self.active_run()).iter().any(|it| it.is_dead_end)
+        self.shown_condition(self.active_run()).is_some_and(|it| it.condition.is_dead_end)
     }
 
-    /// Whether the reasons for unmet goals are shown. In a lesson they wait for a mistake.
-    pub(crate) fn shows_reasons(&self, step: &LessonStep, run: &Run) -> bool {
-        match compare(&step.solution, &run.attempts, run.has_failed) {
-            // In a dead end, a reason would give advice that can no longer help.
-            _ if run.tries() == 0 || self.is_in_dead_end() => false,
+    /// The goal whose reason is shown, and that reason. In a lesson it waits for a mistake.
+    pub(crate) fn shown_reason(&self, step: &LessonStep, run: &Run) -> Option<(usize, Sentence)> {
+        let is_due = match compare(&step.solution, &run.attempts, run.has_failed) {
+            // A condition about the latest attempt says more, and in a dead end no advice helps.
+            _ if self.shown_condition(run).is_some_and(|it| !it.is_from_earlier) => false,
+            _ if run.tries() == 0 => false,
             _ if !self.is_guiding() => true,
             Standing::OnTheWay(_) => false,
             Standing::Waiting => run.checks.checked_us > run.attempted_us + GOALS_DUE_US,
             Standing::Doubtful => true,
-        }
+        };
+        practice::choose_reason(&run.goals, &run.attempt).filter(|_| is_due)
     }
 
     /// Called whenever the step or its attempts have changed.
@@ -442,7 +451,7 @@ impl Run {
 
     /// The number of commands that have tried to do the task.
     pub(crate) fn tries(&self) -> usize {
-        self.attempts.iter().filter(|it| !is_preparation(it)).count()
+        self.attempts.iter().filter(|it| !asks_for_help(it)).count()
     }
 
     /// A bet can be placed until the experiment has run, and changed until the first command.
@@ -463,6 +472,7 @@ impl Run {
     /// Moves to a step and resets the per-step state.
     fn go_to_step(&mut self, step_index: usize) {
         let Run { target, shows_solution, is_fast, commands_when_ready, .. } = *self;
+        let Run { skips_target, presented_step, .. } = *self;
         // An incident's debrief still needs the figures of its step.
         let observed = Rc::clone(&self.observed);
         *self = Run {
@@ -470,6 +480,8 @@ impl Run {
             shows_solution,
             is_fast,
             commands_when_ready,
+            skips_target,
+            presented_step,
             step_index,
             observed,
             ..Run::default()
@@ -496,9 +508,15 @@ impl Run {
         passes
     }
 
-    /// Whether the step was done with or without help.
-    fn step_outcome(&self, step: &LessonStep) -> StepOutcome {
-        if self.is_helped || self.hints >= step.hints.len().max(1) {
+    fn has_seen_help(&self) -> bool {
+        self.is_helped || self.hints > 0
+    }
+
+    /// Who has done the step that has just passed.
+    fn step_outcome(&self) -> StepOutcome {
+        if self.presented_step == Some(self.step_index) {
+            StepOutcome::Skipped
+        } else if self.has_seen_help() {
             StepOutcome::Helped
         } else {
             StepOutcome::Unaided
@@ -578,17 +596,6 @@ mod tests {
         assert_eq!(progress(2, Phase::Preparing, true), Some((3, 3, 5, 6)));
         assert_eq!(progress(2, Phase::Open, true), None);
         assert_eq!(progress(1, Phase::Failed(String::new()), true), None);
-    }
-
-    #[test]
-    fn all_hints_or_the_solution_count_as_help() {
-        let step = LessonStep { hints: vec![Vec::new(); 3], ..LessonStep::default() };
-        let mut run = Run { hints: 2, ..Run::default() };
-        assert_eq!(run.step_outcome(&step), StepOutcome::Unaided);
-        run.hints = 3;
-        assert_eq!(run.step_outcome(&step), StepOutcome::Helped);
-        let helped = Run { is_helped: true, ..Run::default() };
-        assert_eq!(helped.step_outcome(&step), StepOutcome::Helped);
     }
 
     #[test]

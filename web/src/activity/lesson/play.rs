@@ -2,8 +2,8 @@
 //!
 //! To start in the middle (after a link to a step, a reset or "show me"), the solutions of the earlier
 //! steps run invisibly and fast, each until its goals are met. The learner's accidental changes
-//! therefore do not carry over. The same happens if a skipped step's solution fails because of
-//! earlier changes.
+//! therefore do not carry over. The same happens if a skipped step's solution fails because the
+//! learner has waited for too long.
 
 use super::hold::solution_lines;
 use super::rewind::{
@@ -11,7 +11,7 @@ use super::rewind::{
 };
 use super::sequence::Watching;
 use super::update::{
-    LessonEvent, LessonUpdate, count_tip, record_outcome, save_answers, save_attempt, save_progress,
+    LessonEvent, LessonUpdate, record_outcome, save_answers, save_attempt, save_progress,
 };
 use super::{ConsoleStatus, Phase, Player, Run, exam, hold, missing_step_notice, sequence, timed};
 use crate::activity::event::SessionEvent;
@@ -66,10 +66,6 @@ pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEve
         _ if run.is_recorded => {}
         SessionEvent::SeekFinished => sync_after_seek(update),
         SessionEvent::InputRecorded => exam::update::record_task(update, None),
-        SessionEvent::Tip if run.phase == Phase::Open => {
-            let last = learning.current_step().and_then(|step| step.solution.last());
-            last.into_iter().for_each(|line| count_tip(update, line));
-        }
         SessionEvent::StepReplayed => sync_step_with_log(update),
         SessionEvent::LineUnfinished if run.is_playing() => {
             update.run_mut().player.mark_unfinished()
@@ -112,7 +108,7 @@ pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEve
     }
 }
 
-/// A played solution has not passed yet. That of a skipped step may fail because of earlier changes.
+/// A played solution has not passed yet. That of a skipped step may fail because a lease has expired.
 fn wait_for_solution(update: &mut LessonUpdate<'_>, run: &Run, waited_us: u64) {
     if run.is_skipped && waited_us > SETTLE_US {
         restart_at(update, run.step_index + 1);
@@ -332,17 +328,20 @@ fn apply_evaluation(update: &mut LessonUpdate<'_>, evaluation: &StepEvaluation) 
     let checks = Checks::answered(&update.state.session.frame);
     // An exam grades the final state, so its tasks are never passed while they are open.
     let is_exam = update.learning().category() == Category::Exams;
+    let is_open = !is_exam && update.learning().current_step().is_some();
     let run = update.run_mut();
     let was_marked = run.has_result();
     run.checks = checks;
     run.observed = Rc::new(evaluation.saves.clone());
+    run.fresh_saves = evaluation.fresh_saves.as_slice().into();
+    run.attempt.clone_from(&evaluation.attempt);
     // A check may hold only for a moment, so its result stays.
     run.evidence = Experiment::evidence(&evaluation.saves).map(Rc::from).or(run.evidence.take());
     let has_begun = run.phase == Phase::Preparing;
     if has_begun {
         run.phase = Phase::Open;
     }
-    let has_passed = !is_exam && run.apply_evaluation(evaluation.goals.clone());
+    let has_passed = is_open && run.apply_evaluation(evaluation.goals.clone());
     let is_result_new = run.has_result() && !was_marked;
     let was_awaited = is_result_new && run.watching == Watching::Ahead;
     if is_result_new && run.step_index >= run.target && run.predicted.is_some() {
@@ -385,7 +384,10 @@ fn on_step_ready(update: &mut LessonUpdate<'_>) {
             timed::leave(update);
         }
     }
-    if is_earlier || shows_solution {
+    if !is_earlier && std::mem::take(&mut update.run_mut().skips_target) {
+        update.run_mut().is_skipped = true;
+    }
+    if is_earlier || shows_solution || update.run().is_skipped {
         play_solution(update, &step, is_earlier);
     } else if let count @ 1.. = std::mem::take(&mut update.run_mut().commands_when_ready) {
         update.learning_mut().has_returned = false;
@@ -418,8 +420,6 @@ fn opening_highlights(step: &lesson_data::LessonStep) -> Vec<HighlightTarget> {
 }
 
 fn on_step_passed(update: &mut LessonUpdate<'_>) {
-    let last = update.run().attempts.last().cloned();
-    last.into_iter().for_each(|line| count_tip(update, &line));
     let run = update.run().clone();
     if run.step_index < run.target {
         // The later steps may need the rest of the solution.
@@ -436,8 +436,6 @@ fn on_step_passed(update: &mut LessonUpdate<'_>) {
     if run.is_skipped {
         return begin_next_step(update);
     }
-    if let Some(outcome) = update.learning().current_step().map(|step| run.step_outcome(step)) {
-        record_outcome(update, outcome);
-    }
+    record_outcome(update, run.step_outcome());
     update.state.reduce(TerminalEvent::Announce(fill("Step complete.", &[])));
 }

@@ -5,10 +5,11 @@
 //! learner's earlier commands may be why the step cannot be solved. They branch off at the latest
 //! step that began in such a clean state, and play the remaining solutions from there.
 
+use super::help::record_help;
 use super::play::{begin_step, restore_speed, show_step, speed_up};
 use super::sequence::Watching;
 use super::slides::Slide;
-use super::update::{LessonUpdate, record_help, record_outcome};
+use super::update::{LessonUpdate, record_outcome};
 use super::{Phase, Player, Run, timed};
 use crate::activity::learner::assignment::request_help;
 use crate::activity::learner::progress::StepOutcome;
@@ -149,6 +150,22 @@ pub(super) fn restart_at(update: &mut LessonUpdate<'_>, target: usize) {
     }
 }
 
+/// Whether the open step has had a clean start, and no command since.
+pub(super) fn is_untouched(update: &LessonUpdate<'_>) -> bool {
+    let at = update.run().step_index;
+    let inputs = update.state.session.branches.applied_inputs();
+    let start = update.learning().lesson.as_ref().and_then(|it| find_clean_start(it, inputs, at));
+    start.is_some_and(|(clean, _)| clean == at) && commands_of_step(inputs).is_empty()
+}
+
+/// Plays the solution of a step from its clean start. The learner's state stays on its branch.
+pub(super) fn skip_on_new_branch(update: &mut LessonUpdate<'_>, at: usize) {
+    match branch_for_step(update, at, false) {
+        Some(run) => update.learning_mut().run = Run { skips_target: true, ..run },
+        None => restart_at(update, at + 1),
+    }
+}
+
 /// Takes the text and the cluster back together: from a step's outcome to its beginning, and from there
 /// to the outcome of the step before. On a new branch, the lesson can go on from either.
 pub(super) fn go_to_previous_slide(update: &mut LessonUpdate<'_>) {
@@ -225,12 +242,9 @@ pub(super) fn start_solution_demo(update: &mut LessonUpdate<'_>) {
     if update.learning().demo_run.is_some() || !request_help(update) {
         return;
     }
-    let is_passed = update.learning().run.phase == Phase::Passed;
     let step = update.learning().run.step_index;
     let Some(copy) = branch_aside(update, step) else { return };
-    if !is_passed {
-        record_help(update);
-    }
+    record_help(update);
     update.learning_mut().demo_run = Some(copy);
     update.state.reduce(Event::Show(Pane::Lesson));
 }
@@ -403,7 +417,8 @@ pub(super) fn sync_step_with_log(update: &mut LessonUpdate<'_>) {
     learning.restore_attempt(&learner);
     learning.find_next_command();
     update.state.session.diagram.walkthrough.take_if(|_| !is_passed);
-    if recorded.is_some() && at < lesson.steps.len() {
+    // An incident's debrief needs the figures of its step.
+    if recorded.is_some() && (at < lesson.steps.len() || !update.learning().is_guiding()) {
         update.check_goals();
     }
     if is_other {

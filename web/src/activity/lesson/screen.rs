@@ -258,6 +258,7 @@ impl LessonState {
             }
             .filter(|_| is_lesson),
             tips: self.tips(&lesson.steps[..reached], state),
+            withheld: self.withheld_lines(run),
             // A slide has its own replay.
             replays: if is_watchable && !is_presenting { Replays::Play } else { Replays::Skip },
             shows_values: spots.next() == Some(&HighlightTarget::Messages)

@@ -2,6 +2,7 @@
 
 use super::assigned::{Terms, record_assigned_answers, record_assigned_prediction};
 use super::exam::update::ExamEvent;
+use super::help::{record_help, record_solutions_seen};
 use super::play::begin_step;
 use super::rewind::{adopt_solution_demo, restart_at};
 use super::screen::Lead;
@@ -11,13 +12,13 @@ use super::{
     LessonState, Phase, Run, exam, hold, open, play, progress_id, rewind, sequence, slides, timed,
 };
 use crate::activity::event::{ActivityEvent, Signal};
-use crate::activity::guide::attempt::was_offered;
 use crate::activity::learner::assignment::{record_assigned_step, request_help};
 use crate::activity::learner::progress::{Attempt, Progress, StepOutcome};
 use crate::activity::link::Link;
 use crate::activity::update::{Effect, Update};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
+use lesson_data::library::Category;
 use session_input::{Action, Speed};
 use std::rc::Rc;
 
@@ -40,6 +41,10 @@ pub(crate) enum LessonEvent {
     Skip,
     /// Plays the solution in the learner's session, so that a presenter need not type.
     PlaySolution,
+    /// The presenter window shows the solution of this step, or else the handout shows all.
+    SolutionsSeen(Option<usize>),
+    /// Starts the step with this index again, from the lesson's end.
+    Redo(usize),
     /// **Run** below a block of commands.
     RunBlock(Vec<String>),
     /// Undoes what was done outside the script of a timed lesson.
@@ -152,6 +157,7 @@ fn on_signal(update: &mut LessonUpdate<'_>, signal: Signal) {
         }
         Signal::FollowScript => timed::request(update, 1),
         Signal::Unattended => release_time(update),
+        Signal::TipRevealed => record_help(update),
         Signal::Revisited(_) | Signal::EmptyLine | Signal::ViewOpened => {}
     }
 }
@@ -212,15 +218,19 @@ pub(super) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
             return_to_script(update);
             if !was_played {
                 update.run_mut().commands_when_ready = timed::ALL_COMMANDS;
+                mark_presented(update);
             }
+        }
+        LessonEvent::SolutionsSeen(only) => record_solutions_seen(update, only),
+        LessonEvent::Redo(at) => {
+            update.push(Effect::PushHistory);
+            restart_at(update, at);
         }
         LessonEvent::RunBlock(lines) => run_block(update, lines),
 
         LessonEvent::ReturnToScript => return_to_script(update),
         LessonEvent::PlaySolution => {
-            if update.learning().demo_run.is_none() {
-                record_help(update);
-            }
+            mark_presented(update);
             slides::set_time_manual(update, false);
             play_solution(update);
         }
@@ -286,22 +296,13 @@ fn place_bet(update: &mut LessonUpdate<'_>, option: u8) {
     }
 }
 
-/// Records that the learner sees the solution of the open step.
-pub(super) fn record_help(update: &mut LessonUpdate<'_>) {
-    update.learning_mut().run.is_helped = true;
-    save_attempt(update, |attempt| attempt.is_helped = true);
-}
-
-/// A tip that offers a line which solves the step counts as its last hint.
-pub(super) fn count_tip(update: &mut LessonUpdate<'_>, solving_line: &str) {
-    let run = update.run();
-    let is_own = update.learning().demo_run.is_none() && !run.is_playing();
-    let asked = update.learning().current_step().map_or(&[][..], |it| &it.solution);
-    if is_own
-        && was_offered(update.state, run.attempts.len(), asked, solving_line)
-        && request_help(update)
-    {
-        record_help(update);
+/// Notes that the lab, and not the learner, is going to do the step.
+fn mark_presented(update: &mut LessonUpdate<'_>) {
+    if update.learning().demo_run.is_none() {
+        let run = update.run_mut();
+        let at = run.step_index.max(run.target);
+        run.presented_step = Some(at);
+        record_solutions_seen(update, Some(at));
     }
 }
 
@@ -356,18 +357,28 @@ fn return_to_script(update: &mut LessonUpdate<'_>) {
     restart_at(update, at);
 }
 
-/// Plays the solution in the learner's session, which then moves to the next step.
+/// Plays the solution, and then moves to the next step. If the learner has changed anything, it plays
+/// on a new branch from the lesson's own state, because it could fail or do harm on theirs.
 fn skip_step(update: &mut LessonUpdate<'_>) {
     let is_open = update.run().phase == Phase::Open && !update.run().is_skipped;
-    if is_open && update.learning().current_step().is_some() && request_help(update) {
-        update.push(Effect::PushHistory);
-        record_outcome(update, StepOutcome::Skipped);
-        if update.has_left_script() {
-            return restart_at(update, update.run().step_index + 1);
-        }
+    if !is_open || update.learning().current_step().is_none() || !request_help(update) {
+        return;
+    }
+    update.push(Effect::PushHistory);
+    record_outcome(update, StepOutcome::Skipped);
+
+    let at = update.run().step_index;
+    if update.learning().category() == Category::Incidents {
+        // The debrief is about the learner's own cluster.
+        begin_step(update, at + 1);
+    } else if update.has_left_script() {
+        restart_at(update, at + 1);
+    } else if timed::is_open(update) || rewind::is_untouched(update) {
         let run = &mut update.learning_mut().run;
         (run.is_skipped, run.played_us) = (true, 0);
         play_solution(update);
+    } else {
+        rewind::skip_on_new_branch(update, at);
     }
 }
 

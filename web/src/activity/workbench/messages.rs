@@ -105,11 +105,12 @@ impl Workbench {
 
     fn finish_command(&mut self, call: u64, code: i32, after: Option<CommandEnd>) {
         let teaches = self.page.settings.shows_tips;
+        let withheld = std::mem::take(&mut self.terminal.withheld);
         let console = self.console_for_call(call);
         console.finish_command(call, code, after);
         if let Some(block) = console.block(call) {
             let mut announcement = screen_reader_text(block);
-            if teaches && !block.tips.is_empty() {
+            if teaches && !block.tips.is_empty() && !block.tips_give_away(&withheld) {
                 let tips = block.tips.iter().map(|tip| current_language().translate(&tip.text));
                 let tips = Vec::from_iter(tips).join(" ");
                 announcement = fill("{0} Tip: {1}", &[&announcement, &tips]);

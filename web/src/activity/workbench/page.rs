@@ -68,6 +68,7 @@ pub(crate) enum Dialog {
     Snapshot,
     Start,
     Share,
+    Report,
     Slides,
     ExamResult,
     /// The result of an attempt that need not be the shown one.

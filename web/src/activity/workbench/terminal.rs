@@ -23,6 +23,8 @@ pub(crate) struct TerminalState {
     pub(crate) open_files: Rc<OpenFiles>,
     /// For the live region of the console.
     pub(crate) announcement: String,
+    /// The lines that the next announcement of a tip may not give away.
+    pub(crate) withheld: Rc<[String]>,
     /// The line that a person has entered last, until it is sent.
     typed_line: Option<String>,
     /// The text in the pager, and whether that is the scrollback.

@@ -206,6 +206,10 @@ impl TerminalOwner for Controller {
             TerminalRequest::Offer(Offer { line, cluster: Some(cluster) }) => {
                 open_other_cluster(&self, cluster, Some(line))
             }
+            TerminalRequest::RevealTips => {
+                super::effects::send(&self, crate::activity::event::Signal::TipRevealed);
+                focus_console(&self);
+            }
             TerminalRequest::Activate(host) => self.dispatch(TerminalEvent::ActivatePane(host)),
             TerminalRequest::Split => self.dispatch(TerminalEvent::Split),
             TerminalRequest::ClosePane => self.dispatch(TerminalEvent::ClosePane),

@@ -7,6 +7,7 @@
 
 mod embed;
 pub(crate) mod open;
+pub(crate) mod report;
 pub(crate) mod resume;
 pub(crate) mod save;
 pub(crate) mod view;

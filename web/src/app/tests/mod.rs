@@ -4,6 +4,7 @@ mod demonstration;
 mod drills;
 mod exam_wandering;
 mod lessons;
+mod outcomes;
 mod page;
 mod presenting;
 mod puzzles;

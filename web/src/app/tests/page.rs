@@ -533,7 +533,11 @@ impl Page {
                 .iter()
                 .any(|it| *it == line || it.strip_prefix("bad; ") == Some(line))
         };
-        let goal = |goal: &Goal| GoalView { met: has_run(&goal.check), ..GoalView::default() };
+        let goal = |goal: &Goal| GoalView {
+            met: has_run(&goal.check),
+            reason: "not yet".into(),
+            ..GoalView::default()
+        };
         let save = |(name, line): &(String, String)| {
             (
                 name.clone(),
@@ -541,7 +545,11 @@ impl Page {
             )
         };
         let saves = step.saves.iter().map(save).collect();
-        StepEvaluation { goals: step.goals.iter().map(goal).collect(), saves }
+        StepEvaluation {
+            goals: step.goals.iter().map(goal).collect(),
+            saves,
+            ..StepEvaluation::default()
+        }
     }
 
     fn seek(&mut self, target: SeekTarget) {

@@ -99,13 +99,13 @@ fn a_press_before_the_walkthrough_has_loaded_counts() {
 }
 
 #[test]
-fn an_editor_or_help_is_no_failed_attempt() {
+fn an_editor_is_an_attempt_and_a_request_for_help_is_none() {
     let mut page = Page::new();
     page.open_lesson(0);
-    for (line, is_mistake) in [("nano a", false), ("put --help", false), ("del a", true)] {
+    for (line, is_mistake) in [("man put", false), ("put --help", false), ("nano a", true)] {
         page.enter(line);
         let step = page.learning().current_step().expect("a step is open");
-        assert_eq!(page.learning().shows_reasons(step, &page.run()), is_mistake, "{line}");
+        assert_eq!(page.learning().shown_reason(step, &page.run()).is_some(), is_mistake, "{line}");
     }
 }
 
@@ -121,7 +121,7 @@ fn the_next_command_waits_for_the_bet_and_survives_a_reload() {
         let learning = page.learning();
         let step = learning.current_step().expect("a step is open");
         assert_eq!(learning.next_command(), None);
-        assert!(learning.shows_reasons(step, &page.run()));
+        assert!(learning.shown_reason(step, &page.run()).is_some());
         page.reload();
     }
 }

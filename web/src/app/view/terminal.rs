@@ -33,6 +33,7 @@ fn pane_props(
         text_size: state.page.settings.text_size,
         history: state.page.history.clone(),
         shows_tips: state.shows_tips(screen),
+        withheld: Rc::clone(&screen.withheld),
         completion_enabled: state.is_completion_enabled(),
         completion_reply: state.terminal.completion_reply.clone(),
         insert: state.page.insert.clone(),

@@ -12,7 +12,6 @@ use crate::activity::puzzle::whiteboard::find_puzzle;
 use crate::activity::workbench::library::{self, Library};
 use crate::activity::workbench::page::{Dialog, PageEvent, PageState};
 use crate::browser::language::{fill, say};
-use crate::browser::now_ms;
 use crate::browser::storage::Stores;
 use crate::widgets::ByIdentity;
 use classroom::{Assignment, DecodeError, Item, ItemResult, Score, Submission};
@@ -85,7 +84,7 @@ fn link_error(problem: DecodeError) -> String {
 
 impl ActiveAssignment {
     /// The result so far. `None` until the lesson index and the catalogue have loaded.
-    pub(crate) fn submission(&self, library: &Library) -> Option<Submission> {
+    pub(crate) fn submission(&self, library: &Library, now_ms: u64) -> Option<Submission> {
         let catalogue = library.catalogue()?;
         let work = &self.work;
         let cards = Some(library.cards()).filter(|cards| !cards.is_empty())?;
@@ -123,7 +122,7 @@ impl ActiveAssignment {
             assignment: self.assignment.clone(),
             name: work.name.trim().into(),
             started_s: work.started_ms.unwrap_or(0) / 1000,
-            time_used_s: work.elapsed_s(now_ms()),
+            time_used_s: work.elapsed_s(now_ms),
             items: self.assignment.items.iter().enumerate().map(result).collect(),
         })
     }

@@ -7,6 +7,7 @@ use super::{NextAction, advance_presentation, next_presenter_action};
 use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::LessonState;
 use crate::activity::lesson::slides::Slide;
+use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::view::format_step_position;
 use crate::activity::lesson::view::prose::{render_blocks, render_inlines};
 use crate::activity::state::State;
@@ -163,6 +164,16 @@ pub(crate) fn PresenterWindow(props: &Props) -> Html {
     use_watch(window.clone(), props.page.clone(), move |window, page| {
         keep(window.as_ref().and_then(|window| listen(&page, window)))
     });
+    let learning = &props.learning;
+    let at = learning.reading.unwrap_or(learning.run_to_render().step_index);
+    let lesson = learning.lesson.as_ref().filter(|_| learning.category() != Category::Exams);
+    let shown = lesson.filter(|_| window.is_some()).map(|lesson| (lesson.id.clone(), at));
+    use_watch(shown, props.page.clone(), move |shown, page| {
+        if let Some((_, at)) = shown {
+            page.send(LessonEvent::SolutionsSeen(Some(*at)));
+        }
+    });
+
     let body = window.and_then(|window| window.document()?.body());
     html! {
         <span hidden=true>
@@ -193,7 +204,7 @@ fn render_page(props: &Props) -> Html {
         Some(_) if !learning.allows_help() || learning.category() == Category::Exams => message(
             say("Notes and solutions are hidden in an exam and in an assignment without hints."),
         ),
-        Some(lesson) => render_step(&props.page, lesson, at),
+        Some(lesson) => render_step(&props.page, lesson, at, learning.assigned_item().is_none()),
     };
     let is_lesson = learning.category() == Category::Lessons;
     html! {
@@ -225,7 +236,8 @@ fn render_page(props: &Props) -> Html {
     }
 }
 
-fn render_step(page: &ActivityHandle, lesson: &Lesson, at: usize) -> Html {
+/// The answers to assigned questions are marked, so they stay hidden.
+fn render_step(page: &ActivityHandle, lesson: &Lesson, at: usize, has_answers: bool) -> Html {
     let lang = &AttrValue::from(lesson.language.clone());
     let answer = |question: &Question| {
         let right = question.options.get(usize::from(question.correct_option));
@@ -243,9 +255,9 @@ fn render_step(page: &ActivityHandle, lesson: &Lesson, at: usize) -> Html {
     let Some(step) = lesson.steps.get(at) else {
         return html! {
             <div key="end" class="presenter-columns">
-                <section hidden={lesson.quiz.is_empty()}>
+                <section hidden={lesson.quiz.is_empty() || !has_answers}>
                     <h2>{ say("Quiz answers") }</h2>
-                    { for lesson.quiz.iter().map(answer) }
+                    { for lesson.quiz.iter().filter(|_| has_answers).map(answer) }
                 </section>
                 <section>
                     <h2>{ say("Summary") }</h2>
@@ -276,9 +288,9 @@ fn render_step(page: &ActivityHandle, lesson: &Lesson, at: usize) -> Html {
                         { for notes.map(|it| render_blocks(page, lang, it)) }
                     </div>
                 </section>
-                <section hidden={step.prediction.is_none()}>
+                <section hidden={step.prediction.is_none() || !has_answers}>
                     <h2>{ say("Prediction") }</h2>
-                    { for step.prediction.iter().map(answer) }
+                    { for step.prediction.iter().filter(|_| has_answers).map(answer) }
                 </section>
             </div>
             <div>

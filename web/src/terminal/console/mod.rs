@@ -3,6 +3,7 @@
 pub(crate) mod binary;
 mod output;
 mod status_line;
+mod tips;
 pub(crate) mod transcript;
 
 use crate::browser::language::fill;

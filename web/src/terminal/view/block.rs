@@ -1,6 +1,6 @@
 //! One command in the terminal: its line, its output and its exit status.
 
-use super::tip::render_tips;
+use super::tip::{render_tips, render_withheld_tip};
 use crate::browser::files::copy_or_select;
 use crate::browser::language::{fill, say};
 use crate::session::why_button::render_why_button;
@@ -36,6 +36,8 @@ pub(crate) struct Props {
     pub(crate) terminal: TerminalHandle,
     pub(crate) block: Rc<Block>,
     pub(crate) shows_tips: bool,
+    /// Its tips would solve the task, so they wait for a click.
+    pub(crate) withholds_tips: bool,
     pub(crate) is_newest: bool,
     /// The line waits for an earlier command to end.
     pub(crate) is_queued: bool,
@@ -107,7 +109,11 @@ pub(crate) fn BlockView(props: &Props) -> Html {
                     .class("link-like").on_click(turn) }
             }
             { render_status(props, &extras) }
-            { render_tips(&props.terminal, if props.shows_tips { &block.tips } else { &[] }, props.is_newest) }
+            if props.shows_tips && props.withholds_tips {
+                { render_withheld_tip(&props.terminal, props.is_newest) }
+            } else {
+                { render_tips(&props.terminal, if props.shows_tips { &block.tips } else { &[] }, props.is_newest) }
+            }
             { render_copy_button(props, pre) }
         </li>
     }

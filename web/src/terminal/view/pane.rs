@@ -30,6 +30,8 @@ pub(crate) struct Props {
     pub(crate) is_split: bool,
     pub(crate) history: Rc<History>,
     pub(crate) shows_tips: bool,
+    /// The lines that no tip may give away unasked.
+    pub(crate) withheld: Rc<[String]>,
     pub(crate) text_size: u8,
     pub(crate) completion_enabled: bool,
     pub(crate) completion_reply: Option<Rc<(u64, Completion)>>,
@@ -246,6 +248,7 @@ fn render_blocks(props: &Props) -> Html {
                     terminal={props.terminal.clone()}
                     block={b.clone()}
                     shows_tips={props.shows_tips}
+                    withholds_tips={b.tips_give_away(&props.withheld)}
                     is_newest={newest == Some(b.id)}
                     is_queued={props.console.is_queued(b)}
                     prompt_bytes={if newest == Some(b.id) { props.prompt_bytes } else { 0 }}

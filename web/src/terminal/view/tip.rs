@@ -40,6 +40,24 @@ pub(super) fn render_tips(terminal: &TerminalHandle, tips: &[Tip], is_newest: bo
     }
 }
 
+/// Takes the place of tips that would solve the task.
+pub(super) fn render_withheld_tip(terminal: &TerminalHandle, is_newest: bool) -> Html {
+    html! {
+        <div class="teacher" data-testid="tip-withheld">
+            <b>{ say("Tip") }</b>
+            <div class="offers">
+                <button
+                    data-testid="tip-reveal"
+                    tabindex={if is_newest { "0" } else { "-1" }}
+                    onclick={terminal.callback(TerminalRequest::RevealTips)}
+                >
+                    { say("Show it (counts as a hint)") }
+                </button>
+            </div>
+        </div>
+    }
+}
+
 fn render_offer(terminal: &TerminalHandle, offer: &Offer, tabindex: &'static str) -> Html {
     let onclick = terminal.callback(TerminalRequest::Offer(offer.clone()));
     let Some(cluster) = &offer.cluster else {

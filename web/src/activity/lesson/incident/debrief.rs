@@ -49,8 +49,8 @@ pub(super) fn render_debrief(
     html! {
         <div class="debrief-page" data-testid="incident-debrief">
             <p>
-                <span class="chip good">
-                    { say(if run.step_index == 0 { "\u{2713} Resolved" } else { "Resolved by the model solution" }) }
+                <span class={if run.step_index == 0 { "chip good" } else { "chip warn" }}>
+                    { say(if run.step_index == 0 { "\u{2713} Resolved" } else { "Not resolved" }) }
                 </span>
             </p>
             <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &lesson.title }</h2>
@@ -147,6 +147,7 @@ fn render_event_list(events: &[(u64, Event)]) -> Html {
                 html! { <span>{ fill(text, &[count]) }</span> }
             }
             Event::Recovered => html! { <b class="good">{ say("Writes succeed again") }</b> },
+            Event::GivenUp => html! { <b>{ say("You give up") }</b> },
             Event::Resolved => html! { <b class="good">{ say("The incident is resolved") }</b> },
         };
         html! { <li><time>{ format_minutes(time_s - start_s) }</time>{ text }</li> }

@@ -9,8 +9,10 @@ use super::view::prose::render_blocks;
 use super::view::step::{render_goals, render_hints};
 use super::view::{Props, render_back_button, render_reset_button, render_status};
 use super::{Phase, Run};
+use crate::activity::guide::report::render_report_item;
 use crate::browser::language::{fill, say};
 use crate::widgets::button::button;
+use crate::widgets::menu::render_menu;
 use draw::wording::format_minutes;
 use lesson_data::{Lesson, LessonStep};
 use practice::Reference;
@@ -65,6 +67,7 @@ pub(crate) fn render_incident(
                 <div class="breadcrumb">
                     { render_back_button(page, &crate::browser::language::current_code(), &say("Incidents")) }
                     <span class="place" hidden={!is_over}>{ fill("Seed {0}", &[&seed]) }</span>
+                    { render_menu("guide-menu", say("More"), say("More options"), render_report_item(page)) }
                 </div>
             </div>
             { render_status(props, run) }
@@ -123,10 +126,7 @@ fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) ->
                 <summary>{ fill("Resolved: {0} of {1} conditions", &[&met, &run.goals.len()]) }</summary>
                 { render_goals(props, lang, step, run, false) }
             </details>
-            { render_condition(&props.page, lang, &props.learning.visible_conditions(run)) }
-            <p class="hint" role="status" hidden={!run.is_skipped}>
-                { say("Running the solution\u{2026}") }
-            </p>
+            { render_condition(&props.page, lang, props.learning.shown_condition(run)) }
             { render_hints(props, lang, step, run) }
         </>
     }
@@ -138,14 +138,14 @@ fn render_actions(props: &Props, step: &LessonStep, run: &Run) -> Html {
         return render_reset_button(page, say("Start again"));
     }
     let hints = step.hints.len().saturating_sub(run.hints);
-    let is_busy = run.phase != Phase::Open || run.is_skipped;
+    let is_busy = run.phase != Phase::Open;
     html! {
         <>
             { button("lesson-hint", say("Hint")).key("hint").class("hint-button")
                 .disabled(hints == 0 || is_busy).on_click(page.callback(LessonEvent::Hint)) }
             { render_reset_button(page, say("Start again")) }
             { button("lesson-skip", say("Give up")).key("skip").class("borderless")
-                .title(say("Run the solution and read the debrief")).disabled(is_busy)
+                .title(say("Read the debrief, which has a solution")).disabled(is_busy)
                 .on_click(page.callback(LessonEvent::Skip)) }
         </>
     }

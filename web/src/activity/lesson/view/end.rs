@@ -13,6 +13,7 @@ use crate::browser::site::Embed;
 use crate::widgets::button::button;
 use crate::widgets::text::render_translated;
 use lesson_data::{Block, Chapter, Inline, Lesson, Question};
+use primitives::plural;
 use yew::prelude::*;
 
 pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
@@ -52,9 +53,16 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
     let title = say(if has_questions { "Check your understanding" } else { "Summary" });
     let right = learning.right_answers();
     let outcomes = lesson.steps.iter().map(|step| learning.step_outcome(&step.id, &props.learner));
-    let unaided = outcomes.filter(|outcome| *outcome == Some(StepOutcome::Unaided)).count();
+    let unaided = outcomes.clone().filter(|outcome| *outcome == Some(StepOutcome::Unaided)).count();
     // A demonstration is watched, so it has no score. Nor does it lead to the course's next lesson.
     let is_demonstration = timed::is_timed(lesson);
+    let is_left =
+        |it: &(usize, Option<StepOutcome>)| !is_demonstration && it.1 <= Some(StepOutcome::Skipped);
+    let left = Vec::from_iter(outcomes.enumerate().filter(is_left).map(|(at, _)| at));
+    let (class, mark, heading) = match left[..] {
+        [] => ("finish", "\u{2713}", say("Lesson complete")),
+        _ => ("finish seen", "\u{25d0}", say("End of the lesson")),
+    };
     let items = lesson.steps.iter().map(|step| vec![Inline::Text(step.title.clone())]).collect();
     let titles = [Block::List { is_ordered: true, items }];
     let debrief =
@@ -63,10 +71,10 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
         <>
             <h2 tabindex="-1" hidden={has_questions && props.slide.is_some()} data-testid="lesson-title">{ title }</h2>
             { for lesson.quiz.iter().enumerate().map(question) }
-            <section class="finish" tabindex="-1" hidden={!is_summary} data-testid="lesson-finish">
+            <section {class} tabindex="-1" hidden={!is_summary} data-testid="lesson-finish">
                 if !props.is_presenting {
-                    <span class="finish-mark" aria-hidden="true">{ "\u{2713}" }</span>
-                    <h3>{ say("Lesson complete") }</h3>
+                    <span class="finish-mark" aria-hidden="true">{ mark }</span>
+                    <h3>{ heading }</h3>
                     <p lang={lang}>{ &lesson.title }</p>
                     <div class="finish-scores">
                         <p role="status" hidden={lesson.quiz.is_empty()} data-testid="quiz-result">
@@ -76,13 +84,30 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
                             { fill("{0} of {1} steps solved yourself", &[&unaided, &lesson.steps.len()]) }
                         </p>
                     </div>
-                    { for props.finished_chapter.as_ref().map(render_chapter) }
+                    { render_steps_left(props, &left) }
+                    { for props.finished_chapter.as_ref().filter(|_| left.is_empty()).map(render_chapter) }
                 }
                 <div class="debrief" data-testid="lesson-debrief">
                     { render_blocks(&props.page, lang, debrief) }
                 </div>
             </section>
         </>
+    }
+}
+
+/// Names the steps with these indexes, which only the lab has done, and leads to the first.
+fn render_steps_left(props: &Props, left: &[usize]) -> Html {
+    let Some(&first) = left.first() else { return html! { <span hidden=true /> } };
+    let numbers = Vec::from_iter(left.iter().map(|at| (at + 1).to_string())).join(", ");
+    let text =
+        plural(left.len() as u64, "Left to do alone: step {0}.", "Left to do alone: steps {0}.");
+    html! {
+        <div class="finish-chapter" data-testid="lesson-left">
+            { fill(text, &[&numbers]) }
+            { " " }
+            { button("lesson-redo", fill("Do step {0}", &[&(first + 1)])).class("link-like")
+                .on_click(props.page.callback(LessonEvent::Redo(first))) }
+        </div>
     }
 }
 

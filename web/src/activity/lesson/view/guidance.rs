@@ -5,16 +5,16 @@ use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::update::LessonEvent;
 use crate::browser::language::say;
 use crate::widgets::button::button;
-use practice::Condition;
+use practice::ShownCondition;
 use yew::prelude::*;
 
-/// The first of the conditions. The container always exists, so that screen readers announce a new one.
+/// The container always exists, so that screen readers announce a new one.
 pub(crate) fn render_condition(
     page: &ActivityHandle,
     lang: &AttrValue,
-    shown: &[&Condition],
+    shown: Option<ShownCondition<'_>>,
 ) -> Html {
-    let view = |condition: &&Condition| {
+    let view = |ShownCondition { condition, is_from_earlier }| {
         let key = condition.name.clone();
         let text = render_blocks(page, lang, &condition.text);
         if condition.is_dead_end {
@@ -29,11 +29,11 @@ pub(crate) fn render_condition(
         } else {
             html! {
                 <div {key} class="state-hint" data-testid="lesson-state-hint">
-                    <h3>{ say("Hint") }</h3>
+                    <h3>{ say(if is_from_earlier { "From an earlier attempt" } else { "Hint" }) }</h3>
                     { text }
                 </div>
             }
         }
     };
-    html! { <div class="conditions" role="status">{ for shown.iter().take(1).map(view) }</div> }
+    html! { <div class="conditions" role="status">{ for shown.map(view) }</div> }
 }

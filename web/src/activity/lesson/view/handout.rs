@@ -4,7 +4,11 @@ use super::prose::{render_blocks, render_inlines};
 use crate::activity::handle::ActivityHandle;
 use crate::activity::lesson::comparison::by_hand;
 use crate::activity::lesson::timed::{option_order, shown_solution};
+use crate::activity::lesson::update::LessonEvent;
 use crate::browser::language::say;
+use crate::widgets::{keep, use_watch};
+use gloo::events::EventListener;
+use gloo::utils::window;
 use lesson_data::{Lesson, LessonStep, Question};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -17,6 +21,11 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn Handout(props: &Props) -> Html {
+    // The browser's own menu prints it too.
+    use_watch(props.lesson.is_some(), props.page.clone(), move |has_lesson, page| {
+        let on_print = move |_: &_| page.send(LessonEvent::SolutionsSeen(None));
+        keep(has_lesson.then(|| EventListener::new(&window(), "beforeprint", on_print)))
+    });
     let body = match &props.lesson {
         Some(lesson) => render_sheet(&props.page, lesson),
         None => html! { <div key="none" /> },

@@ -1,6 +1,7 @@
 //! A lesson's menu: the steps that were reached, and what a learner needs only now and then.
 
 use super::{Props, print_page};
+use crate::activity::guide::report::render_report_item;
 use crate::activity::lesson::Run;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::workbench::page::{Dialog, PageEvent};
@@ -46,6 +47,7 @@ pub(super) fn render(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                     button("lesson-slides", say("Print slides"))
                         .on_click(page.callback(PageEvent::Open(Dialog::Slides)))
                 }) }
+                { render_report_item(page) }
             </div>
         </>
     };

@@ -131,7 +131,9 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
 /// The selector of the part that the learner should read now, if it is not the step's beginning.
 fn newest_part_selector(props: &Props, run: &Run) -> Option<&'static str> {
     match run.phase {
-        _ if !run.is_hint_new && !props.learning.visible_conditions(run).is_empty() => {
+        _ if !run.is_hint_new
+            && props.learning.shown_condition(run).is_some_and(|it| !it.is_from_earlier) =>
+        {
             Some(".conditions")
         }
         _ if props.learning.category() != Category::Lessons => {
@@ -291,7 +293,7 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
         let (class, label) = match props.learning.step_outcome(&step.id, &props.learner) {
             Some(StepOutcome::Unaided) => ("alone", fill("{0}, done", &[&name])),
             Some(StepOutcome::Helped) => ("helped", fill("{0}, done with help", &[&name])),
-            Some(StepOutcome::Skipped) => ("helped", fill("{0}, skipped", &[&name])),
+            Some(StepOutcome::Skipped) => ("helped", fill("{0}, shown or skipped", &[&name])),
             None if at < reached => ("behind", name),
             None => ("", name),
         };

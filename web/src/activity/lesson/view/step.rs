@@ -219,10 +219,9 @@ impl StepView<'_> {
     /// At most one remark. A goal's reason is with its goal.
     fn render_remark(&self) -> Html {
         let StepView { props, step, run, .. } = *self;
-        let conditions = props.learning.visible_conditions(run);
-        let is_free = run.phase == Phase::Open && !run.is_skipped && conditions.is_empty();
-        let has_reason = props.learning.shows_reasons(step, run)
-            && run.goals.iter().any(|it| !it.met && !it.reason.is_empty());
+        let condition = props.learning.shown_condition(run);
+        let is_free = run.phase == Phase::Open && !run.is_skipped && condition.is_none();
+        let has_reason = props.learning.shown_reason(step, run).is_some();
         let is_alone = !props.is_presenting;
         let is_holding = is_free && run.is_holding && !has_reason;
         let is_blocked = is_free && props.is_blocked && !run.is_holding;
@@ -233,7 +232,7 @@ impl StepView<'_> {
         let play = props.page.callback(Request::Act(Action::Play));
         html! {
             <>
-                { render_condition(&props.page, &self.lang, &conditions) }
+                { render_condition(&props.page, &self.lang, condition) }
                 <p class="hint" role="status" hidden={!(is_alone && run.is_skipped)}>
                     { say("Running the solution\u{2026}") }
                 </p>
@@ -395,15 +394,15 @@ pub(crate) fn render_goals(
     is_hidden: bool,
 ) -> Html {
     let answers = props.learning.guidance(run).map_or(&[][..], |guidance| &guidance.answers);
-    // The step has one remark: a condition, or else the first reason.
-    let shows_reason = props.learning.shows_reasons(step, run)
-        && props.learning.visible_conditions(run).is_empty();
-    let first = run.goals.iter().position(|it| shows_reason && !it.met && !it.reason.is_empty());
+    let shown = props.learning.shown_reason(step, run);
     let disabled = run.phase != Phase::Open || run.is_playing();
     let goal = |(at, goal): (usize, &GoalView)| {
         let text = step.goals.get(at).map(|words| render_inlines(lang, words));
-        let reason = if first == Some(at) { goal.reason.clone() } else { String::new() };
-        let goal = GoalView { reason, ..goal.clone() };
+        let sentence = shown.as_ref().filter(|it| it.0 == at).map(|it| it.1.clone());
+        let reason = sentence.as_ref().map(ToString::to_string).unwrap_or_default();
+        // The lesson's own message is in the lesson's language.
+        let sentence = sentence.filter(|_| goal.sentence.is_some() || reason != goal.reason);
+        let goal = GoalView { reason, sentence, ..goal.clone() };
         let names = answers.iter().filter(|(goal, _)| *goal == at).map(|(_, name)| name);
         let shows_name = names.clone().count() > 1;
         let fields = names.map(|name| {

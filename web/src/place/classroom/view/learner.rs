@@ -57,7 +57,7 @@ pub(super) fn LearnerView(props: &Props) -> Html {
         return html! { <span hidden=true /> };
     };
     let course = Course::new(library);
-    let submission = active.submission(library);
+    let submission = active.submission(library, now_ms());
     let limit_s = course.limit_minutes(&active.assignment).map(|it| u32::from(it) * 60);
     let clock = |in_bar| {
         html! { <Clock page={page.clone()} active={active.clone()} {limit_s} {in_bar} /> }

@@ -30,6 +30,8 @@ struct Card<'c> {
     facts: Vec<String>,
     tooltip: Option<String>,
     is_done: bool,
+    /// The learner has reached its end, but the lab has run some of its steps.
+    is_seen: bool,
     is_next: bool,
     /// The command or message that a search found in it.
     phrase: Option<&'c str>,
@@ -41,6 +43,7 @@ impl Card<'_> {
         let Card { testid, lang, title, summary, facts, tooltip, phrase, onclick, .. } = self;
         let chip = match (self.is_done, self.is_next) {
             (true, _) => html! { <span class="chip good">{ say("\u{2713} Done") }</span> },
+            _ if self.is_seen => html! { <span class="chip">{ say("\u{25d0} Seen") }</span> },
             (_, true) => html! { <span class="chip accent">{ say("Next") }</span> },
             _ => Html::default(),
         };
@@ -74,8 +77,17 @@ impl Listing<'_> {
             facts.push(fill("in English", &[]));
         }
         let done = progress.completed_steps(card);
-        let is_done = progress.is_finished(card);
-        if done > 0 && !is_done {
+        let is_done = progress.is_solved(card);
+        let is_seen = progress.is_finished(card) && !is_done;
+        if is_seen {
+            let left = progress.skipped_steps(card);
+            let text = primitives::plural(
+                left as u64,
+                "{0} step left to do alone",
+                "{0} steps left to do alone",
+            );
+            facts.push(fill(text, &[&left]));
+        } else if done > 0 && !is_done {
             facts.push(fill("{0} of {1} steps", &[&done, &card.steps.len()]));
         }
         if let Some((right, of)) = progress.quiz_score(&card.id) {
@@ -96,6 +108,7 @@ impl Listing<'_> {
             facts,
             tooltip: (!missing.is_empty()).then(|| fill("Builds on: {0}", &[&missing.join(", ")])),
             is_done,
+            is_seen,
             is_next,
             phrase,
             onclick: self.page.on_click(move |page| choose_lesson(page, id.clone(), None)),

@@ -118,10 +118,15 @@ impl Listing<'_> {
     fn render_stops(&self, path: &Path, next: Option<&LessonCard>) -> Html {
         let progress = &self.learner.progress;
         let cards = self.course().lessons_of(path);
-        let done = cards.iter().filter(|card| progress.is_finished(card)).count();
+        let done = cards.iter().filter(|card| progress.is_solved(card)).count();
         let is_next = |card: &LessonCard| next.is_some_and(|next| next.id == card.id);
         let stop = |card: &LessonCard| {
-            let is_done = progress.is_finished(card);
+            let is_done = progress.is_solved(card);
+            let (sign, status) = match progress.is_finished(card) {
+                true if is_done => ("\u{2713}", say("\u{2713} Done")),
+                true => ("\u{25d0}", say("\u{25d0} Seen")),
+                false => Default::default(),
+            };
             let id = card.id.clone();
             let path = path.id.clone();
             let onclick =
@@ -133,9 +138,9 @@ impl Listing<'_> {
                     aria-current={is_next(card).then_some("step")}
                 >
                     <button {onclick} data-testid={format!("home-stop-{}", card.id)}>
-                        <b aria-hidden="true">{ if is_done { "\u{2713}" } else { "" } }</b>
+                        <b aria-hidden="true">{ sign }</b>
                         { self.title(card) }
-                        <span class="unseen" hidden={!is_done}>{ say("\u{2713} Done") }</span>
+                        <span class="unseen" hidden={sign.is_empty()}>{ status }</span>
                     </button>
                 </li>
             }
@@ -180,9 +185,19 @@ impl Listing<'_> {
                 let text = lesson.map(|it| {
                     fill("Do you remember the commands from \u{201c}{0}\u{201d}?", &[&it.title])
                 });
-                let title = plural(review.due as u64, "Review {0} command", "Review {0} commands");
+                let title = match review.due {
+                    0 => primitives::texts("Review"),
+                    due if due > review.due_in_set => {
+                        primitives::texts("Review {1} of {0} due commands")
+                    }
+                    due => plural(due as u64, "Review {0} command", "Review {0} commands"),
+                };
                 let button = render_review_button(self.page, &review, "home-review");
-                (fill(title, &[&review.due]).into(), text.unwrap_or_default(), button)
+                (
+                    fill(title, &[&review.due, &review.due_in_set]).into(),
+                    text.unwrap_or_default(),
+                    button,
+                )
             }
             Err(next_day) => {
                 let text = next_day.map(describe_next_review).unwrap_or_else(|| {

@@ -84,7 +84,7 @@ impl Listing<'_> {
     fn render_path(&self, path: &Path) -> Html {
         let progress = &self.learner.progress;
         let cards = self.course().lessons_of(path);
-        let done = cards.iter().filter(|card| progress.is_finished(card)).count();
+        let done = cards.iter().filter(|card| progress.is_solved(card)).count();
         let next = self.course().next_among(&cards);
         let verb = say(match next {
             None => "Review",

@@ -5,6 +5,7 @@ pub(crate) mod sheet;
 
 use super::update::ExamEvent;
 use super::{TaskRef, unsettled_task};
+use crate::activity::guide::report::render_report_item;
 use crate::activity::handle::{ActivityHandle, use_ticks};
 use crate::activity::learner::exam_store;
 use crate::activity::lesson::Run;
@@ -238,7 +239,12 @@ fn render_task_menu(
             </li>
         }
     };
-    let list = html! { <ol class="exam-tasks">{ for tasks.iter().enumerate().map(entry) }</ol> };
+    let list = html! {
+        <>
+            <ol class="exam-tasks">{ for tasks.iter().enumerate().map(entry) }</ol>
+            <div class="menu-group">{ render_report_item(page) }</div>
+        </>
+    };
     render_menu("exam-tasks", say("Tasks"), say("Go to another task"), list)
 }
 

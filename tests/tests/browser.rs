@@ -58,6 +58,7 @@ mod teaching;
 mod timeline;
 mod tips;
 mod touching;
+mod verdicts;
 mod walk;
 mod whiteboard;
 mod words;

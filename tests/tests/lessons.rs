@@ -208,7 +208,8 @@ fn show_solution_runs_in_a_copy_and_skip_and_reset_work() {
     wait_for_step(&lab, "value");
     assert!(stored_progress(&lab).contains("step v1 again skipped"));
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Bob\n");
-    assert_eq!(enter_ok(&lab, "etcdctl get mine --print-value-only"), "kept\n");
+    assert_eq!(enter_ok(&lab, "etcdctl get mine"), "", "it stays on the learner's branch");
+    enter_ok(&lab, "etcdctl put mine again");
     lab.id("lesson-reset-step").click();
     lab.wait_until("a fresh console", || console_blocks(&lab).is_empty());
     wait_for_step(&lab, "value");

@@ -244,6 +244,16 @@ mod tests {
     }
 
     #[test]
+    fn all_due_commands_are_counted_and_a_date_that_was_set_back_is_no_day() {
+        let patterns = ["get", "put", "del"].map(|id| pattern(id, Api::V3, &[id]));
+        let rows = attempts(&[(9, "get", Clean), (9, "put", Clean), (9, "del", Clean)]);
+        assert_eq!(Knowledge::new(&patterns, &rows, 12).count_due(&[&patterns[0]]), (3, 1));
+
+        let rows = attempts(&[(9, "get", Clean), (8, "get", Clean), (9, "get", Clean)]);
+        assert_eq!(Knowledge::new(&patterns, &rows, 9).next_review_day(), Some(12));
+    }
+
+    #[test]
     fn a_small_course_fills_a_set_and_a_drill_without_commands_is_reviewed() {
         let patterns = [("a", &["get"][..]), ("b", &["get"]), ("c", &[])]
             .map(|(id, commands)| pattern(id, Api::V3, commands));

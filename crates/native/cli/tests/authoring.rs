@@ -130,6 +130,22 @@ fn an_export_accepts_only_the_view_that_exists() {
     }
 }
 
+#[test]
+fn an_export_names_an_address_for_reports_unless_it_could_run_code() {
+    let dir = workspace("export-report");
+    let export_with = |address| {
+        let words = ["export", "out", "--page", "page", "--report-to", address];
+        run(etcd_lab(&words).current_dir(&dir.0)).0
+    };
+    for refused in ["javascript:alert(1)", "https://a.example/\"><b>", "mailto:", "a.example"] {
+        assert_eq!(export_with(refused), 2, "{refused}");
+    }
+
+    assert_eq!(export_with("https://a.example/new?a=1&b=2"), 0);
+    let index = String::from_utf8(dir.read("out/index.html")).expect("text");
+    assert!(index.contains("data-report=\"https://a.example/new?a=1&amp;b=2\""), "{index}");
+}
+
 /// The exported indexes, and the kinds of content that the page is marked as lacking.
 fn exported_indexes(dir: &TempDir) -> (publish::Indexes, String) {
     let files = listed_files(dir);

@@ -173,6 +173,37 @@ fn a_right_first_step_gets_no_feedback_and_a_destroyed_task_can_be_reset() {
 }
 
 #[test]
+fn feedback_is_about_the_latest_attempt_and_has_its_error() {
+    let last_feedback = |typed: &str| {
+        let (_, text) = try_drill(&["lease-put"], typed);
+        text.lines().rfind(|it| it.contains("not yet")).unwrap_or_default().to_owned()
+    };
+    let attempts = [
+        ("etcdctl put /config/mail/13 orbit\n", "has no lease"),
+        ("etcdctl lease grant --ttl 600\n", "unknown flag: --ttl"),
+        ("cat /missing\n", "No such file or directory"),
+    ];
+    for (first, _) in attempts {
+        for (second, reason) in attempts {
+            let feedback = last_feedback(&format!("{first}{second}"));
+            assert!(feedback.contains(reason), "{first}{second}{feedback}");
+        }
+    }
+}
+
+#[test]
+fn sequences_find_a_goal_that_two_wrong_answers_meet() {
+    let lax = "received(Range, prefix={p}) && received(Range, keys_only)";
+    let drill = OWN_DRILL.replace("received(Range, prefix={p}, keys_only)", lax)
+        + "[[drill.wrong]]\ntyped = 'etcdctl get {p} --prefix'\nreason = 'keys'\n\
+           [[drill.wrong]]\ntyped = 'etcdctl get {k} --keys-only'\nreason = 'key'\n";
+    let dir = course_with("drill-sequences", &drill);
+    let mut command = etcd_lab(&["drills", "check", "--sequences", "--profile=3.7", "--lessons"]);
+    let (code, output, _) = run(command.arg(&dir.0));
+    assert!(code == 1 && output.contains("two wrong ways add up to a pass"), "{output}");
+}
+
+#[test]
 fn a_set_has_five_drills_and_a_summary() {
     let (code, text) = try_drill(&["--set"], &"hint\nskip\n".repeat(5));
     assert!(code == 1 && text.contains("Drill 5 of 5"), "{text}");

@@ -29,6 +29,15 @@ fn the_lessons_and_scenes_hold() {
     }
 }
 
+/// `cargo xtask soak lessons` runs those of all lessons, incidents and exams.
+#[test]
+fn sequences_of_mistakes_get_true_verdicts() {
+    for id in sample(["v1", "v2", "v3", "w1", "w2", "w3", "p1", "r2"], 4) {
+        let (code, text) = check_lessons(&lessons_dir(), &["--lesson", id, "--sequences"]);
+        assert!(code == 0 && text.ends_with(" 0 problems\n"), "{text}");
+    }
+}
+
 /// `cargo xtask soak lessons` runs all ways on all seeds.
 #[test]
 fn every_incident_and_exam_task_is_solved_by_its_solution() {

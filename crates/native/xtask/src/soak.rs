@@ -193,6 +193,7 @@ fn check_lessons(workspace: &Workspace) -> Result<()> {
     for arguments in [
         "lessons check --skip=drills",
         "lessons check --seeds=1 --mutations --skip=drills",
+        "lessons check --seeds=1 --sequences --skip=drills",
         "drills check",
         "drills check --profile=3.3",
     ] {

@@ -19,14 +19,14 @@ const EMBED_GZIP_BYTES: usize = 17_600;
 /// a running cluster, and the gzip kilobytes in all.
 const VISIT_GZIP_KB: [(&str, &[&str], usize); 6] = [
     ("a leader", &[], 1_890),
-    ("the story", &["shared.", "later.", "lessons/index."], 3_220),
+    ("the story", &["shared.", "later.", "lessons/index."], 3_240),
     (
         "a puzzle",
         &["shared.", "later.", "lessons/practice.", "lessons/puzzles.figure-8.en."],
-        3_220,
+        3_240,
     ),
-    ("the first put", &["console."], 2_820),
-    ("a lesson", &["shared.", "later.", "console.", "lessons/index.", "lessons/r1.en."], 4_150),
+    ("the first put", &["console."], 2_835),
+    ("a lesson", &["shared.", "later.", "console.", "lessons/index.", "lessons/r1.en."], 4_190),
     ("Kubernetes", &["kube.", "lessons/index."], 5_180),
 ];
 

@@ -17,11 +17,15 @@ const TRAFFIC_UNIT: &str = "orders-app.service";
 
 /// A longer gap in the log is an outage: a write hangs, or the application is stopped.
 const GAP_MAX_S: i64 = 10;
+/// The member that was read may be a follower that has not yet applied a write of this age.
+const APPLY_DELAY_MAX_S: i64 = 1;
 
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct Traffic {
     /// The numbers of the acknowledged writes.
     written: Vec<String>,
+    /// The last of them may not have reached every member.
+    is_last_recent: bool,
     failed: usize,
     /// The start and end of each outage, in virtual seconds.
     outages: Vec<(i64, i64)>,
@@ -59,6 +63,7 @@ impl Traffic {
             has_failed = !is_ok;
             if is_ok {
                 traffic.written.push(order.into());
+                traffic.is_last_recent = now_s - time_s <= APPLY_DELAY_MAX_S;
                 stable_since_s.get_or_insert(time_s);
             } else {
                 traffic.failed += 1;
@@ -101,8 +106,7 @@ impl Traffic {
         let stored = stored.iter().filter_map(|pair| pair.key.strip_prefix(prefix.as_bytes()));
         let stored: BTreeSet<&[u8]> = stored.collect();
         let is_missing = |order: &&String| !stored.contains(order.as_bytes());
-        // The member that was read may be a follower that has not yet applied the newest write.
-        self.written.iter().rev().skip(1).filter(is_missing).count()
+        self.written.iter().rev().skip(self.is_last_recent.into()).filter(is_missing).count()
     }
 }
 
@@ -143,9 +147,8 @@ time=110 order=6 status=ok
     #[test]
     fn only_acknowledged_writes_can_be_lost() {
         let pair = |key: &str| PairView { key: key.into(), ..PairView::default() };
-        assert_eq!(
-            Traffic::parse(LOG, 100, 11).count_lost_writes("/o/", &[pair("/o/1"), pair("/o/3")]),
-            2
-        );
+        let stored = [pair("/o/1"), pair("/o/3")];
+        let lost_at = |now_s| Traffic::parse(LOG, 100, now_s).count_lost_writes("/o/", &stored);
+        assert_eq!((lost_at(11), lost_at(12)), (2, 3), "the newest one gets a second");
     }
 }

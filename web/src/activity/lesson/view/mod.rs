@@ -293,7 +293,7 @@ fn render_header(props: &Props, lesson: &Lesson, run: &Run) -> Html {
         let (class, label) = match props.learning.step_outcome(&step.id, &props.learner) {
             Some(StepOutcome::Unaided) => ("alone", fill("{0}, done", &[&name])),
             Some(StepOutcome::Helped) => ("helped", fill("{0}, done with help", &[&name])),
-            Some(StepOutcome::Skipped) => ("helped", fill("{0}, shown or skipped", &[&name])),
+            Some(StepOutcome::Skipped) => ("skipped", fill("{0}, shown or skipped", &[&name])),
             None if at < reached => ("behind", name),
             None => ("", name),
         };

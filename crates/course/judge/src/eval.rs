@@ -454,6 +454,8 @@ impl Call {
         let value = match self.function {
             Function::Received | Function::Etcdctl => return self.last_match_us(facts).to_string(),
             Function::Node => with(Function::Node, "modified"),
+            // These figures move with time, whatever the learner does.
+            Function::Traffic if self.field != "lost" => Ok(Value::None),
             _ if is_of_key => with(Function::ModRev, ""),
             _ => self.evaluate(facts),
         };

@@ -1,12 +1,13 @@
 //! Reads a program's standard error.
 
 /// Log lines and advice surround the error.
-const NOISE: [&str; 10] = [
+const NOISE: [&str; 11] = [
     "{",
     "See ",
     "Try ",
     "To see",
     "Run ",
+    "Created symlink",
     "Deprecated",
     "Warning:",
     "20",

@@ -94,11 +94,6 @@ fn main() {
     }
 }
 
-fn fail(text: &str) -> ! {
-    eprintln!("{text}");
-    std::process::exit(2);
-}
-
 fn print_row(label: &str, value: String, mode: &str) {
     println!("row\t{label}\t{value}\t{mode}");
 }

@@ -134,6 +134,23 @@ pub(super) fn compare<'s>(
     }
 }
 
+/// Whether the last line is the learner's own, and has failed or has other arguments than the
+/// solution's commands of its kind.
+pub(super) fn strays(solution: &[String], attempts: &[String], has_failed: bool) -> bool {
+    let Some(last) = commands(attempts).last() else { return false };
+    let arguments = |it: &Command<'_>| {
+        let words = it.text.split([' ', '=', '"', '\'']).filter(|it| !it.is_empty());
+        Vec::from_iter(words.filter(|it| !it.starts_with('-')).map(String::from))
+    };
+    // etcdutl has taken over some of etcdctl's commands.
+    let is_alike = |it: &Command<'_>| {
+        it.is_like(&last) || it.words.len() == 3 && it.words[1..] == last.words[1..]
+    };
+    let alike = Vec::from_iter(commands(solution).filter(is_alike).map(|it| arguments(&it)));
+    let is_known = alike.iter().any(|known| arguments(&last).iter().all(|it| known.contains(it)));
+    !is_known && (has_failed || !(alike.is_empty() || [EDITORS[0], "lab"].contains(&last.words[0])))
+}
+
 /// A solution as a person types it. To run by itself, it has to cut an ID out of a command's output,
 /// which a person reads and copies.
 pub(super) fn by_hand(solution: &[String]) -> Vec<String> {
@@ -202,6 +219,23 @@ mod tests {
                 ("etcdctl lease grant 240\netcdctl put a b", Doubtful),
             ],
         );
+    }
+
+    #[test]
+    fn a_line_strays_if_it_fails_or_has_other_arguments() {
+        let solution = ["etcdctl put a yes", "etcdutl snapshot status f", "sed -i s/a/b/ f"];
+        for (line, has_failed, expected) in [
+            ("etcdctl put a 'yes' --debug", false, false),
+            ("etcdctl put a yes", true, false),
+            ("etcdctl put a no", false, true),
+            ("etcdctl snapshot status f", false, true),
+            ("cat missing", true, true),
+            ("cat f", false, false),
+            ("vi f", false, false),
+        ] {
+            let found = strays(&solution.map(String::from), &[line.into()], has_failed);
+            assert_eq!(found, expected, "{line}");
+        }
     }
 
     #[test]

@@ -118,6 +118,8 @@ pub(crate) struct Run {
     pub(crate) presentation: slides::Presentation,
     /// The learner skipped the step, so its solution is played.
     pub(crate) is_skipped: bool,
+    /// When the learner ran the experiment that the step offers.
+    offered_us: Option<u64>,
     /// The `target` step is skipped once it is ready.
     skips_target: bool,
     /// The step whose solution the lab plays for a presenter.
@@ -359,7 +361,11 @@ impl LessonState {
             _ if self.shown_condition(run).is_some_and(|it| !it.is_from_earlier) => false,
             _ if run.tries() == 0 => false,
             _ if !self.is_guiding() => true,
-            Standing::OnTheWay(_) => false,
+            Standing::OnTheWay(_) => {
+                let has_failed = run.attempt.trouble().is_some();
+                (has_failed || run.goals.iter().all(|it| !it.met))
+                    && comparison::strays(&step.solution, &run.attempts, has_failed)
+            }
             Standing::Waiting => run.checks.checked_us > run.attempted_us + GOALS_DUE_US,
             Standing::Doubtful => true,
         };

@@ -16,9 +16,12 @@ use crate::session::diagram::{Walkthrough, WalkthroughEvent};
 use crate::session::replay::{ReplayEvent, leader};
 use crate::views::Tab;
 use crate::widgets::player::Command;
+use host_query::AttemptOutcome;
 use lesson_data::HighlightTarget;
 use session_input::SessionInput;
 
+/// How long an offered experiment has to show its result.
+const OFFER_US: u64 = 3_000_000;
 /// How often a passed step checks whether what it waits for has happened.
 const POLL_MS: u32 = 100;
 /// How long after a learner's fault its explanation waits for a new leader.
@@ -79,7 +82,11 @@ impl LessonState {
         let is_due = run.watching == Watching::Due && !state.page.is_presenting;
         let is_asking =
             state.session.is_explaining() && walkthrough.is_none() && !state.page.is_presenting;
-        let has_offer = self.pending_experiment(run).is_some_and(|it| !it.offer.is_empty());
+        // The learner's changes can keep the offer from ever showing the answer.
+        let is_spent = matches!(run.attempt, AttemptOutcome::Ended | AttemptOutcome::Failed(_))
+            && run.offered_us.is_some_and(|it| run.checks.checked_us > it + OFFER_US);
+        let has_offer =
+            !is_spent && self.pending_experiment(run).is_some_and(|it| !it.offer.is_empty());
         let has_bet = run.predicted.or(self.run.predicted).is_some();
 
         match run.phase {
@@ -217,6 +224,7 @@ pub(super) fn reveal(update: &mut LessonUpdate<'_>) {
 pub(super) fn run_experiment(update: &mut LessonUpdate<'_>) {
     let offer = update.learning().pending_experiment(update.run()).map(|it| it.offer.clone());
     update.push(Effect::RunLines(offer.unwrap_or_default()));
+    update.run_mut().offered_us = Some(update.run().checks.checked_us);
     keep_focus(update);
 }
 

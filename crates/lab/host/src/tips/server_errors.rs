@@ -46,8 +46,8 @@ fn refusal_tip(case: &FinishedLine<'_>) -> Option<Tip> {
              output of etcdctl snapshot save. Add --skip-hash-check to restore it anyway.")
         }
         Cause::DataDirExists(path) => fill(
-            "A restore creates a new directory, but {0} already exists. Choose another with \
-             --data-dir DIR",
+            "A restore creates a new directory, but {0} already exists. Delete it if nothing uses \
+             it, or choose another with --data-dir DIR",
             &[path],
         ),
         _ => return None,

@@ -98,7 +98,8 @@ impl<'v> Visit<'v> {
     }
 
     /// Bets wrongly, takes a hint, types the solution, and presses the primary button until the next step.
-    fn solve_step(&mut self, lesson: &Lesson, step: &LessonStep) {
+    /// Returns the outcome that the progress must have.
+    fn solve_step(&mut self, lesson: &Lesson, step: &LessonStep) -> &'static str {
         let lab = self.lab;
         let name = |phase: &str| format!("lesson {} {} {phase}", lesson.id, step.id);
         wait_for_step(lab, &step.id);
@@ -113,7 +114,8 @@ impl<'v> Visit<'v> {
             assert_eq!(lab.id("predict-why").text(), "", "the bet is not marked yet");
         }
         // A demonstration has Present in the place of Hint.
-        if step.hints.len() > 1 && !lab.id("lesson-present").exists() {
+        let takes_hint = step.hints.len() > 1 && !lab.id("lesson-present").exists();
+        if takes_hint {
             lab.id("lesson-hint").dispatch_click();
             lab.find(".hints:not([hidden])").wait();
         }
@@ -135,6 +137,7 @@ impl<'v> Visit<'v> {
         self.examine(name("verdict"));
         assert_eq!(lab.find(".after").count(), 1);
         self.press();
+        if takes_hint { "helped" } else { "alone" }
     }
 
     fn press(&mut self) {
@@ -160,13 +163,13 @@ fn a_lesson_is_solved_by_typing_and_each_phase_is_calm() {
         if !lesson.steps[0].holds_time && !is_about_raft {
             lab.act(json!({"kind": "speed", "value": 10}));
         }
-        lesson.steps.iter().for_each(|step| visit.solve_step(lesson, step));
+        let outcomes = Vec::from_iter(lesson.steps.iter().map(|it| visit.solve_step(lesson, it)));
         wait_for_step(&lab, "end");
         answer_quiz(&lab, lesson);
 
         let kept = stored_progress(&lab);
-        for step in &lesson.steps {
-            assert!(kept.contains(&format!("step {} {} alone", lesson.id, step.id)), "{kept}");
+        for (step, outcome) in lesson.steps.iter().zip(outcomes) {
+            assert!(kept.contains(&format!("step {} {} {outcome}", lesson.id, step.id)), "{kept}");
         }
         println!("lesson {}: {} steps, {} presses", lesson.id, lesson.steps.len(), visit.presses);
         raft_presses += if is_about_raft { visit.presses } else { 0 };

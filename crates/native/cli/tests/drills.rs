@@ -49,7 +49,7 @@ fn drills_pass_their_equivalents_and_fail_their_changes() {
         let mut ids =
             Vec::from_iter(prover::drills::built_in_drills().iter().map(|it| it.id.as_str()));
         ids.rotate_left(first);
-        let ids = sample(ids, 6).join(" ");
+        let ids = sample(ids, 8).join(" ");
         let (code, text, errors) =
             run_line(&format!("drills check --seed 1 --profile {release} {ids}"));
         assert!(code == 0 && text.contains(" equivalents"), "{text}{errors}");

@@ -25,7 +25,6 @@ use std::cell::Ref;
 use std::rc::Rc;
 use yew::prelude::*;
 
-#[expect(clippy::large_enum_variant, reason = "a message is handled as soon as it is sent")]
 pub(crate) enum Message {
     Rules(ActivityEvent),
     Workbench(Event),

@@ -368,6 +368,9 @@ fn not_run_reason(call: &Call) -> Reason {
     let on_machine = on_machine(call);
     Reason::from(match (call.function, call.arg(0)) {
         (Function::Running, _) => format!("{command} is running{on_machine}").into(),
+        (Function::Out | Function::Printed, _) if !is_plain => {
+            fill("no command has printed the expected output yet", &[])
+        }
         (Function::Out | Function::Printed | Function::Told, _) => {
             format!("no command has printed {text}{on_machine} yet").into()
         }

@@ -141,7 +141,7 @@ pub(crate) const SERVER_ERRORS: &[Case] = &[
     case_with_setup(
         &["etcdctl snapshot save s.db", "etcdctl snapshot restore s.db --data-dir d"],
         "etcdctl snapshot restore s.db --data-dir d",
-        "Choose another",
+        "or choose another",
         "etcdctl snapshot restore s.db --data-dir e",
     ),
     case("etcdctl move-leader 1234", "lead", "etcdctl endpoint status --cluster"),

@@ -1,4 +1,4 @@
-//! The text of **Report a problem**. It is in English, for whoever maintains the task, and says no
+//! The text of **Report a problem**. It is in English, for the task's author, and says no
 //! more about the task than the page has shown. Pure.
 
 use super::Activity;

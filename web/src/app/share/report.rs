@@ -64,7 +64,7 @@ fn Text(Props { controller, .. }: &Props) -> Html {
                         { say("Where to send it") }
                     </a>
                 } else {
-                    <span class="hint">{ say("Send it to whoever runs this site.") }</span>
+                    <span class="hint">{ say("Send it to this site’s owner.") }</span>
                 }
             </div>
         </div>

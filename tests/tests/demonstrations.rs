@@ -70,11 +70,11 @@ fn a_session_becomes_a_link_that_plays_the_same_however_long_the_teacher_talks()
     );
     let link = read_link(&lab, "demonstration-link");
     lab.id("demonstration-assign").click();
-    // The list of choices moves when the demonstration joins it.
     let items = lab.find("[data-testid=assign-items] li");
     lab.wait_until("the demonstration", || items.count() == 1);
     lab.id("assign-v1").click();
     lab.wait_until("the lesson", || items.count() == 2);
+    assert_eq!(lab.id("assign-v1").eval("return it.checked"), true);
     let assignment = read_link(&lab, "assign-link");
     lab.assert_clean();
     // Only one browser is open at a time.

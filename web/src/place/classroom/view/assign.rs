@@ -235,6 +235,11 @@ fn render_choices(Props { course, .. }: &Props, draft: &UseReducerHandle<Draft>)
         let exams = catalogue.exams.iter().map(|exam| Item::Exam(exam.id.clone()));
         groups.push(group(say("Exams (assigned alone)").into(), exams.collect()));
     }
+
+    // A part that arrives later would rearrange the columns under the pointer.
+    if course.is_loading {
+        groups.clear();
+    }
     html! { <div class="assign-choices"><div>{ for groups }</div></div> }
 }
 

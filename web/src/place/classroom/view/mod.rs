@@ -103,6 +103,8 @@ pub(crate) fn render_assign_page(page: ActivityHandle, state: &State, open: bool
 struct Course {
     index: Option<ByIdentity<LessonIndex>>,
     catalogue: Option<ByIdentity<Catalogue>>,
+    /// Whether a part has neither arrived nor failed yet.
+    is_loading: bool,
     /// The teacher's complete demonstrations, with their ids. See [`use_drafts`].
     drafts: Vec<(String, ByIdentity<Draft>)>,
 }
@@ -124,6 +126,7 @@ impl Course {
         Course {
             index,
             catalogue: library.catalogue.clone().and_then(Result::ok),
+            is_loading: library.index.is_none() || library.catalogue.is_none(),
             drafts: Vec::new(),
         }
     }

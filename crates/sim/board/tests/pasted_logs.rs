@@ -33,6 +33,12 @@ fn printed_forms_are_read() {
         "Server | Log\n:-|:-\nS1 | 1 1 2\nS2 | 1 1\nS3 | 1",
         "Position: 1 2 3\nS1: 1 1 2\nS2: 1 1\nS3: 1",
         "Server 1 2 3\n1 1 1 2\n2 1 1\n3 1",
+        "Follower 1\t1\t1\t2\nFollower 2\t1\t1\nFollower 3\t1",
+        "Raft node 1\t1\t1\t2\nRaft node 2\t1\t1\nRaft node 3\t1",
+        "Logs:\nS1: 1 1 2\nS2: 1 1\nS3: 1",
+        "Log:\n1 1 2\n1 1\n1",
+        "S1: 1 1 2\nS2: 1 1\nS3: 1\nindex: 1 2 3",
+        "Logs:\nLog index 1 2 3\nS1 1 1 2\nS2 1 1\nS3 1",
         "alpha\t1\t1\t2\nbeta\t1\t1\ngamma\t1",
         "┌────┬───────┐\n│ Node │ Log │\n├────┼───────┤\n│ S1 │ 1 1 2 │\n│ S2 │ 1 1 │\n│ S3 │ 1 │\n└────┴───────┘",
     ] {
@@ -42,6 +48,14 @@ fn printed_forms_are_read() {
         ("S1 (leader, Term=2): 1 2\nS2 (follower): []", "1 2 leader term=2 / -"),
         ("Leader for term 8: 1\nFollower 1: 1 commitIndex: 1", "1 leader term=8 / 1 commit=1"),
         ("1 2 t3 c1 / t2 1 / - t1 /", "1 2 term=3 commit=1 / 1 term=2 / - term=1 / -"),
+        ("Index\t1\t2\nLeader\t1\t2\nFollower\t1", "1 2 leader / 1"),
+        ("| Leader | 1 | 2 |\n| Follower 1 | 1 | |\n| Follower 2 | | |", "1 2 leader / 1 / -"),
+        ("Leader,1,2\nFollower 1,1", "1 2 leader / 1"),
+        ("Leader 1: 1 2\nFollower 2: 1", "1 2 leader / 1"),
+        ("Leader 1 2\nFollower 1 2\nFollower 1", "1 2 leader / 1 2 / 1"),
+        ("S1\tleader\t1\nS2\tfollower\t1\nS3\t\t1", "1 leader / 1 / 1"),
+        ("S1: 1\nS2:", "1 / -"),
+        ("alpha: [1]\nbeta: []", "1 / -"),
         ("c1 1 / c1 1", "1 commit=1 / 1 commit=1"),
         ("t1 / t1 / t2", "1 / 1 / 2"),
         ("1\t\t2\n\t1\n1\t-\t2", "1 _ 2 / _ 1 / 1 _ 2"),
@@ -63,6 +77,12 @@ fn ambiguous_forms_are_refused() {
         ("| | Term | 1 |\n|--|--|--|\n| S1 | 2 | 1 |", "can only list the indexes"),
         ("Server\t5\t6\nS1\t1\t1", "must start at 1"),
         ("Stelle: 1 2 3\nS1: 1 1 2\nS2: 1", "may be a log or the indexes"),
+        ("Machine\t1\t2\t3\nS0\t1\t1\t2\nS1\t1", "may be a log or the indexes"),
+        ("(a) 1 1\n(b) 1\nStelle: 1 2", "may be a log or the indexes"),
+        ("S1: 1 1\nS2: 1\nindex: 5 6", "must start at 1"),
+        ("Question 3:\nS1: 1 1 2\nS2: 1", "may be a heading or an empty log"),
+        ("S1: 1 1 2\nS2: 1\nFigure 7:", "may be a heading or an empty log"),
+        ("Leader 1 1 2\nFollower 1 1 1\nFollower 2 1", "may be a name or an entry"),
         ("1\t1\t1\t2\n2\t1\t1\n3\t1", "may number the servers"),
         ("  1 2 3\n1 1 1 2\n2 1 1\n3 1", "may number the servers"),
         ("Term: 1 1 2", "'Term'"),
@@ -160,6 +180,43 @@ fn a_table_with_any_corner_labels_and_borders_is_read_as_it_is_meant() {
 
         assert_eq!(Logs::parse(&text), Ok(logs), "{text}");
     }
+}
+
+#[test]
+fn no_heading_label_or_row_of_indexes_becomes_a_member_or_an_entry() {
+    let mut random = SplitMix64(1);
+    let mut read_count = 0;
+    for _ in 0..3_000 {
+        let mut pick =
+            |choices: &[&'static str]| choices[random.below(choices.len() as u64) as usize];
+        let heading = pick(&["", "Logs:", "Question 3:", "Figure 7", "Aufgabe 2b:", "Log"]);
+        let caption = pick(&["index", "Index:", "Log index", "Machine", "Stelle:", "Rechner"]);
+        let label = pick(&["S#", "Follower #", "Server #", "Raft node #", "Log #", "Follower #:"]);
+        let between = pick(&["\t", " | ", ";"]);
+
+        let row = |first: &str, cells: &[u64]| {
+            let cells = [first.into()].into_iter().chain(cells.iter().map(u64::to_string));
+            Vec::from_iter(cells).join(between)
+        };
+        let mut rows = Vec::new();
+        let mut logs = Logs::default();
+        let first = random.below(2);
+        for number in first..first + 2 + random.below(4) {
+            let entries = Vec::from_iter((0..=random.below(4)).map(|_| 1 + random.below(4)));
+            rows.push(row(&label.replace('#', &number.to_string()), &entries));
+            logs.0.push(Log { entries, ..Log::default() });
+        }
+        let place = [0, rows.len()].get(random.below(3) as usize).copied();
+        place.into_iter().for_each(|at| rows.insert(at, row(caption, &[1, 2, 3, 4])));
+        rows.insert(0, heading.into());
+
+        let text = rows.join("\n");
+        if let Ok(read) = Logs::parse(&text) {
+            assert_eq!(read, logs, "{text}");
+            read_count += 1;
+        }
+    }
+    assert!(read_count > 800, "{read_count}");
 }
 
 #[test]

@@ -10,8 +10,8 @@ use crate::MEMBERS_MAX;
 /// A label can be one of these and a second word, as in `Server 1`.
 const NOUNS: [&str; 5] = ["server", "node", "member", "peer", "replica"];
 /// Besides the nouns, these can head a table's column of labels.
-const CORNERS: [&str; 7] =
-    ["servers", "nodes", "members", "name", "id", "log", "\u{670d}\u{52a1}\u{5668}"];
+const CORNERS: [&str; 8] =
+    ["servers", "nodes", "members", "name", "id", "log", "logs", "\u{670d}\u{52a1}\u{5668}"];
 /// These begin a row of indexes.
 const INDEX_CAPTIONS: [&str; 10] = [
     "index",
@@ -82,14 +82,14 @@ impl Logs {
     /// The first mistake, with its place.
     #[cold]
     pub fn parse_with_labels(text: &str) -> Result<Logs, Sentence> {
-        let text = String::from_iter(text.chars().filter_map(to_ascii));
+        let text = String::from_iter(text.chars().filter_map(to_ascii)).replace("[]", "[-]");
         let (header, lines) = remove_header(split_lines(&text))?;
         if text.trim_ascii().is_empty() || lines.is_empty() {
             return Err(fill("Type the terms of each log, such as 1 1 2 / 1 1 / 1.", &[]));
         }
         let too_many = || fill("There can be at most {0} members.", &[&MEMBERS_MAX]);
-        // One more line may be a row of indexes.
-        if lines.len() > MEMBERS_MAX as usize + 1 {
+        // Two more lines may be a heading and a row of indexes.
+        if lines.len() > MEMBERS_MAX as usize + 2 {
             return Err(too_many());
         }
 
@@ -97,9 +97,11 @@ impl Logs {
         let is_table = text.trim_ascii().contains('\n') && !text.contains('/');
         let has_numbers = is_table && has_numbered_servers(&lines, header)?;
         let mut rows = split_labels(lines, has_numbers);
-        if header == Header::None && starts_with_indexes(&rows)? {
+        remove_captions(&mut rows)?;
+        if header == Header::None && starts_with_indexes(&rows) {
             rows.remove(0);
         }
+        refuse_numbered_roles(&rows)?;
         if rows.len() > MEMBERS_MAX as usize {
             return Err(too_many());
         }
@@ -108,8 +110,11 @@ impl Logs {
         // Rows of nothing but `t1 t1 t2` list entries. Anywhere else, `t2` is the current term.
         let mut words = rows.iter().flat_map(|row| &row.words);
         let has_t_entries = words.all(|it| it.split_number().0.eq_ignore_ascii_case("t"));
-        let first_cells = rows.iter().filter_map(|row| Some(row.words.first()?.cell));
-        let indent = first_cells.min().unwrap_or(0);
+        let is_entry = |it: &&Word<'_>| {
+            has_t_entries || matches!(it.meaning(), Meaning::Entry(_) | Meaning::Dash)
+        };
+        let entries = rows.iter().flat_map(|row| &row.words).filter(is_entry);
+        let indent = entries.map(|it| it.cell).min().unwrap_or(0);
         let labels = Vec::from_iter(rows.iter().map(Row::shown_label));
         let read = |(member, row): (usize, &Row<'_>)| {
             let label =
@@ -140,8 +145,7 @@ fn to_ascii(c: char) -> Option<char> {
 
 /// A line for each log, and those of a table's header.
 fn split_lines(text: &str) -> Vec<&str> {
-    let is_blank =
-        |line: &str| !line.contains("[]") && line.bytes().all(|byte| b" \t,`[]".contains(&byte));
+    let is_blank = |line: &str| line.bytes().all(|byte| b" \t,`[]".contains(&byte));
     let mut lines = Vec::new();
     for part in text.split('/') {
         // A tab beside a slash is not an empty cell.
@@ -228,7 +232,7 @@ fn remove_header(mut lines: Vec<&str>) -> Result<(Header, Vec<&str>), Sentence> 
         return Ok((Header::None, lines));
     }
     if !are_indexes {
-        return Err(fill("The header can only list the indexes, and they must start at 1.", &[]));
+        return Err(describe_bad_indexes());
     }
     let header = if is_indented || names_servers { Header::Corner } else { Header::Indexes };
     Ok((header, rest.to_vec()))
@@ -265,29 +269,82 @@ fn has_numbered_servers(lines: &[Vec<Word<'_>>], header: Header) -> Result<bool,
     Ok(false)
 }
 
-/// Whether the first row lists the indexes, although nothing marks it as a header.
-fn starts_with_indexes(rows: &[Row<'_>]) -> Result<bool, Sentence> {
-    let Some((first, rest @ [_, ..])) = rows.split_first() else { return Ok(false) };
-    if !counts_from_one(&mut first.words.iter().map(|it| it.text)) {
-        return Ok(false);
-    }
-    if first.label.is_empty() {
-        return Ok(rest.iter().all(Row::has_heading));
-    }
+/// Removes headings and rows of indexes, wherever they stand. Such a row begins like no other.
+fn remove_captions(rows: &mut Vec<Row<'_>>) -> Result<(), Sentence> {
+    for at in (0..rows.len()).rev() {
+        let row = &rows[at];
+        let others = || rows[..at].iter().chain(&rows[at + 1..]);
+        let Some(first) = row.heading().next() else { continue };
+        let is_alike = |other: &Row<'_>| {
+            other.number().is_some() == row.number().is_some()
+                && other.label.first().zip(row.label.first()).is_some_and(|(a, b)| a.is_like(b))
+        };
+        if rows.len() == 1 || first.is_role() || others().any(is_alike) {
+            continue;
+        }
 
-    // It has a label of another kind, and the others need no further member to be complete.
-    let is_letter =
-        |row: &Row<'_>| matches!(row.label[..], [it] if it.text.trim_end_matches('.').len() == 1);
-    let are_numbered = rest.iter().zip(1..).all(|(row, wanted)| row.number() == Some(wanted));
-    let is_odd = first.number().is_none()
-        && (are_numbered || rest.iter().all(is_letter) && !is_letter(first));
-    if is_odd && first.words.len() > 1 {
+        let is_among = |names: &[&str]| row.heading().any(|it| it.is_among(names));
+        let is_bare = row.is_bare();
+        // The label of `Machine 1 2 3` has taken the first index.
+        let taken = row.label.iter().skip(1).filter(|it| it.mark.is_none() && it.is_number());
+        let numbers = Vec::from_iter(taken.chain(row.contents()).map(|it| it.text));
+        let counts = counts_from_one(&mut numbers.iter().copied());
+        let is_counted = |row: &Row<'_>| {
+            row.number().is_some() || row.heading().next().is_some_and(|it| it.is_letter())
+        };
+        let is_odd = first.split_number().1.is_none() && !first.is_letter();
+
+        if is_among(&INDEX_CAPTIONS) && !counts {
+            return Err(describe_bad_indexes());
+        } else if is_among(&INDEX_CAPTIONS) || is_bare && is_among(&CORNERS) {
+            rows.remove(at);
+        } else if is_bare {
+            return Err(fill(
+                "The row '{0}' may be a heading or an empty log. Remove it, or write - after it.",
+                &[&first.quote()],
+            ));
+        } else if counts
+            && numbers.len() > 1
+            && is_odd
+            && others().all(|it| is_counted(it) || it.is_bare())
+        {
+            return Err(fill(
+                "The row '{0}' may be a log or the indexes. Label it like the others, or call it index.",
+                &[&first.quote()],
+            ));
+        }
+    }
+    Ok(())
+}
+
+fn describe_bad_indexes() -> Sentence {
+    fill("The header can only list the indexes, and they must start at 1.", &[])
+}
+
+/// Whether the first row lists the indexes, and is the only one without a label.
+fn starts_with_indexes(rows: &[Row<'_>]) -> bool {
+    let Some((first, rest @ [_, ..])) = rows.split_first() else { return false };
+    first.label.is_empty()
+        && counts_from_one(&mut first.words.iter().map(|it| it.text))
+        && rest.iter().all(Row::has_heading)
+}
+
+/// In `Follower 1 1 1 / Follower 2 1`, nothing separates a label's number from the entries.
+fn refuse_numbered_roles(rows: &[Row<'_>]) -> Result<(), Sentence> {
+    let number = |row: &Row<'_>| match row.words[..] {
+        [role, next, ..] if role.is_among(&["follower"]) && role.mark.is_none() => {
+            next.text.parse::<u64>().ok().filter(|_| next.cell == role.cell && next.commas == 0)
+        }
+        _ => None,
+    };
+    let numbers = Vec::from_iter(rows.iter().filter(|it| it.label.is_empty()).filter_map(number));
+    if numbers.len() > 1 && numbers.windows(2).all(|it| it[1].checked_sub(it[0]) == Some(1)) {
         return Err(fill(
-            "The row '{0}' may be a log or the indexes. Label it like the others, or call it index.",
-            &[&first.label[0].quote()],
+            "The number after 'Follower' may be a name or an entry. Put a colon before the entries.",
+            &[],
         ));
     }
-    Ok(false)
+    Ok(())
 }
 
 fn counts_from_one(words: &mut dyn Iterator<Item = &str>) -> bool {
@@ -333,20 +390,46 @@ fn split_labels(lines: Vec<Vec<Word<'_>>>, has_numbers: bool) -> Vec<Row<'_>> {
         first == Some(Meaning::Key(Key::Commit, Some(number)))
     };
     let has_c_labels = lines.len() > 1 && lines.iter().zip(1..).all(is_numbered);
+    let has_columns = lines.iter().any(|words| match words[..] {
+        [first, second, ..] => second.commas > 0 || words.iter().any(|it| it.cell > first.cell),
+        _ => false,
+    });
+
     let mut rows = Vec::new();
     for mut words in lines {
-        let length = if has_c_labels || has_numbers { 1 } else { label_length(&words) };
+        let length = if has_c_labels || has_numbers {
+            1
+        } else {
+            numbered_label_length(&words, has_columns).unwrap_or_else(|| label_length(&words))
+        };
         rows.push(Row { label: words.drain(..length).collect(), words });
     }
     rows
+}
+
+/// The number of words in a label such as `Follower 1`, if a colon or the end of its cell follows.
+fn numbered_label_length(words: &[Word<'_>], has_columns: bool) -> Option<usize> {
+    let is_name = |word: &Word<'_>| {
+        matches!(word.meaning(), Meaning::Unknown | Meaning::Filler | Meaning::Leader)
+            && word.mark.is_none()
+            && word.split_number().1.is_none()
+            && !word.is_letter()
+    };
+    let length = 1 + words.iter().position(|it| !is_name(it)).filter(|at| *at > 0)?;
+    let number = words[length - 1];
+    let is_one_cell =
+        number.cell == words[0].cell && words[1..length].iter().all(|it| it.commas == 0);
+    let ends_cell = |next: &Word<'_>| next.cell > number.cell || next.commas > 0;
+    let is_end = number.mark.is_some() || has_columns && words.get(length).is_none_or(ends_cell);
+    (number.is_number() && is_one_cell && is_end).then_some(length)
 }
 
 /// The number of words in a label such as `S1`, `(a)`, `Server 1` or `first:`.
 fn label_length(words: &[Word<'_>]) -> usize {
     let Some(first) = words.first() else { return 0 };
     let is_name = |word: &Word<'_>| matches!(word.meaning(), Meaning::Unknown | Meaning::Entry(_));
-    let (letters, number) = first.split_number();
-    let is_noun = NOUNS.iter().any(|noun| first.text.eq_ignore_ascii_case(noun));
+    let (_, number) = first.split_number();
+    let is_noun = first.is_among(&NOUNS);
     let fills_cell = words.get(1).is_some_and(|it| it.cell > first.cell);
     let has_second = words.get(1).is_some_and(|it| is_name(it) && (is_noun || it.mark.is_some()));
     match first.meaning() {
@@ -357,11 +440,7 @@ fn label_length(words: &[Word<'_>]) -> usize {
             1
         }
         Meaning::Unknown if first.text.starts_with(|c: char| c.is_ascii_alphabetic()) => {
-            usize::from(
-                number.is_some()
-                    || fills_cell && !is_noun
-                    || letters.trim_end_matches('.').len() == 1,
-            )
+            usize::from(number.is_some() || fills_cell && !is_noun || first.is_letter())
         }
         _ => 0,
     }
@@ -419,6 +498,28 @@ impl Word<'_> {
         }
     }
 
+    fn is_number(&self) -> bool {
+        self.text.parse::<u64>().is_ok()
+    }
+
+    fn is_letter(&self) -> bool {
+        self.text.trim_end_matches('.').len() == 1 && !self.is_number()
+    }
+
+    fn is_role(&self) -> bool {
+        self.is_among(&["leader", "follower"])
+    }
+
+    fn is_among(&self, names: &[&str]) -> bool {
+        names.iter().any(|name| self.text.eq_ignore_ascii_case(name))
+    }
+
+    /// Whether both can begin the labels of one series, such as `S1` and `S2`, or `a` and `b`.
+    fn is_like(&self, other: &Word<'_>) -> bool {
+        self.is_letter() && other.is_letter()
+            || self.split_number().0.eq_ignore_ascii_case(other.split_number().0)
+    }
+
     fn quote(&self) -> String {
         self.text.chars().take(20).collect()
     }
@@ -444,23 +545,37 @@ impl Row<'_> {
         }
     }
 
+    /// Its label, and the words that add nothing before its contents.
+    fn heading(&self) -> impl Iterator<Item = &Word<'_>> {
+        self.label.iter().chain(self.words.iter().take_while(|it| it.meaning() == Meaning::Filler))
+    }
+
+    fn contents(&self) -> impl Iterator<Item = &Word<'_>> {
+        self.words.iter().filter(|it| it.meaning() != Meaning::Filler)
+    }
+
+    fn is_bare(&self) -> bool {
+        self.contents().next().is_none()
+    }
+
     /// Whether it starts with a label, or with a role in its place.
     fn has_heading(&self) -> bool {
         let first = self.words.first().map(Word::meaning);
         !self.label.is_empty() || matches!(first, Some(Meaning::Leader | Meaning::Filler))
     }
 
-    /// `indent` is the cell of the first entry in a row without a label.
+    /// `indent` is the first cell that holds an entry in any row.
     fn read(&self, member: usize, indent: usize, has_t_entries: bool) -> Result<Log, Sentence> {
         let member = name(member);
-        let mut log = Log::default();
+        let is_leader = self.label.iter().any(|it| it.meaning() == Meaning::Leader);
+        let mut log = Log { is_leader, ..Log::default() };
         // The entries' words, and the empty places since the last one.
         let mut entries: Vec<Word<'_>> = Vec::new();
         let mut gaps = 0;
-        let mut next_cell = self.label.last().map_or(indent, |label| label.cell + 1);
+        let mut next_cell = self.label.last().map_or(0, |label| label.cell + 1);
         let mut words = (1..).zip(&self.words).filter(|it| it.1.meaning() != Meaning::Filler);
         while let Some((number, word)) = words.next() {
-            gaps += word.cell.saturating_sub(next_cell) + usize::from(word.commas > 1);
+            gaps += word.cell.saturating_sub(next_cell.max(indent)) + usize::from(word.commas > 1);
             next_cell = word.cell + 1;
             let meaning = match word.meaning() {
                 Meaning::Key(_, Some(term @ 1..)) if has_t_entries => Meaning::Entry(term),

@@ -11,6 +11,9 @@ use crate::explanation_pictures::draw_step;
 use crate::story::{LANGUAGES, find_overlaps, find_overlaps_in};
 
 const LAPTOP: (f64, f64) = (1300.0, 480.0);
+/// The logs in panels (a) to (d) of the paper's Figure 8, and in (e).
+const FIGURE_8: [&str; 4] = ["12 12 1 1 1", "12 12 1 1 13", "124 12 12 1 13", "13 13 13 13 13"];
+const FIGURE_8_E: &str = "124 124 124 1 13";
 
 /// The position before the first move, and after each.
 fn play(scene: Classic) -> Vec<Board> {
@@ -26,6 +29,11 @@ fn play(scene: Classic) -> Vec<Board> {
 
 fn terms(member: &BoardMember) -> Vec<u64> {
     member.log.iter().map(|it| it.entry.term).collect()
+}
+
+fn drawn(board: &Board) -> String {
+    let log = |member| String::from_iter(terms(member).iter().map(u64::to_string));
+    Vec::from_iter(board.members.iter().map(log)).join(" ")
 }
 
 fn leaders(board: &Board) -> Vec<(&str, u64)> {
@@ -60,10 +68,13 @@ fn each_scene_ends_as_its_conclusion_says() {
             Classic::CatchingUp => logs.iter().all(|it| *it == [1, 1, 2, 2, 2]),
             Classic::LogRepair => logs.iter().all(|it| *it == [1, 1, 2, 3, 3, 4]),
             Classic::Figure8 => {
-                let copies = |board: &Board| {
-                    board.members.iter().filter(|it| terms(it).get(1) == Some(&2)).count()
-                };
-                boards.iter().map(copies).max() == Some(3) && (copies(last), commits[0]) == (1, 1)
+                let has_panel = |panel: &&str| boards.iter().any(|it| drawn(it) == *panel);
+                FIGURE_8.iter().all(has_panel) && drawn(last) == FIGURE_8[3] && commits == [1; 5]
+            }
+            Classic::Figure8Safe => {
+                [&boards[0], last].map(drawn) == [FIGURE_8[2], FIGURE_8_E]
+                    && commits[1] == 3
+                    && !ever_leads("m5")
             }
         };
         assert!(holds && last.violations().count() == 0, "{scene:?}:\n{last}");
@@ -124,5 +135,5 @@ fn figure_8_ends_with_the_overwritten_entry_struck_out() {
     let last = play(Classic::Figure8).pop().expect("a position");
     let rows = grid(Classic::Figure8, &last).rows;
     let replaced = Vec::from_iter(rows.iter().map(|it| it.cells[1].replaced_term));
-    assert_eq!(replaced, [None, Some(2), Some(2), None, None]);
+    assert_eq!(replaced, [Some(2), Some(2), Some(2), None, None]);
 }

@@ -205,6 +205,23 @@ m3 crashed.
 }
 
 #[test]
+fn as_in_the_paper_every_request_from_an_old_term_makes_its_sender_a_follower() {
+    for (moves, request) in [
+        ("lab put m1 x=1", "append"),
+        ("lab heartbeat m1", "heartbeat"),
+        ("lab crash m1; lab restart m1; lab timeout m1", "vote"),
+    ] {
+        let script = format!(
+            "lab rule off pre-vote; lab rule off check-quorum; lab manual on; lab timeout m3
+             lab vote m3 m2; lab crash m3; lab restart m3; {moves}; lab timeout m2
+             lab reply m1 m2 {request}; lab board"
+        );
+        let (_, output, errors) = run(&mut etcd_lab(&["sh", "-c", &script]));
+        assert!(output.contains("m1: follower, term 4"), "{request}: {output}{errors}");
+    }
+}
+
+#[test]
 fn the_built_in_puzzles_are_proved_translated_and_published() {
     let (status, output, _) = run(etcd_lab(&["puzzles", "check"]).arg(lessons_dir()));
     assert_eq!(status, 0, "{output}");

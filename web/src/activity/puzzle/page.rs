@@ -179,11 +179,12 @@ fn ManualMode(props: &ManualProps) -> Html {
 /// Reminds the user, beside the diagram, that the cluster does not behave like etcd.
 fn render_bar(page: &ActivityHandle, board: &Board) -> Option<Html> {
     let names: Vec<&str> = board.rules_off.iter().map(|rule| rule.name()).collect();
+    let is_paper = board.rules_off == [Rule::PreVote, Rule::CheckQuorum];
     let texts = [
         board.is_manual.then(|| fill("Manual mode: nothing happens until you choose a move.", &[])),
         match board.rules_off[..] {
             [] => None,
-            [Rule::PreVote, Rule::CheckQuorum] => {
+            _ if is_paper => {
                 Some(fill("Raft as in the paper: no pre-vote, and no check of the quorum.", &[]))
             }
             _ => Some(fill("Rules switched off: {0}.", &[&names.join(", ")])),
@@ -201,7 +202,15 @@ fn render_bar(page: &ActivityHandle, board: &Board) -> Option<Html> {
     (!text.is_empty()).then(|| {
         html! {
             <p class="notice manual-bar" role="status" data-testid="manual-bar">
-                <span>{ text }</span>
+                <span>
+                    { text }
+                    if is_paper {
+                        { " " }
+                        <a href="manual/views.html#raft-as-in-the-paper" hreflang="en" target="_blank">
+                            { say("Three differences remain.") }
+                        </a>
+                    }
+                </span>
                 <span>{ show }</span>
             </p>
         }

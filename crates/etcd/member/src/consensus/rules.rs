@@ -108,9 +108,13 @@ impl Node {
             }
             _ => self.allow_concurrent_change(&message),
         }
+        let refusal = self.refuse_old_term(&message);
         let is_append_reply = message.get_msg_type() == MessageType::MsgAppendResponse;
         let queued = self.raw.raft.msgs.len();
         self.step_raft(message);
+        if self.raw.raft.msgs.len() == queued {
+            self.raw.raft.msgs.extend(refusal);
+        }
         let is_accepted = self.raw.raft.msgs.get(queued).map(|reply| !reply.reject);
         self.switches.notes.is_accepted = is_accepted;
         if let Some(vote) = first_vote.filter(|_| is_accepted != Some(true)) {
@@ -119,6 +123,28 @@ impl Node {
         if is_append_reply {
             self.commit_earlier_terms();
         }
+    }
+
+    /// The reply to a request from an old term, which makes its sender a follower (Raft paper,
+    /// Figure 2). raft-rs never answers such a request for a vote, and answers such a leader only
+    /// with the pre-vote or the check of the quorum.
+    fn refuse_old_term(&self, request: &Message) -> Option<Message> {
+        use MessageType::{MsgAppend, MsgHeartbeat, MsgSnapshot};
+        let raft = &self.raw.raft;
+        let (msg_type, reject) = match request.get_msg_type() {
+            MessageType::MsgRequestVote => (MessageType::MsgRequestVoteResponse, true),
+            MsgAppend | MsgHeartbeat | MsgSnapshot => (MessageType::MsgAppendResponse, false),
+            _ => return None,
+        };
+        let is_old = (1..raft.term).contains(&request.term);
+        (is_old && self.switches.is_off(Rule::CheckQuorum)).then(|| Message {
+            msg_type,
+            reject,
+            from: raft.id,
+            to: request.from,
+            term: raft.term,
+            ..Message::default()
+        })
     }
 
     /// Called once a member has become the leader, before its next Ready.

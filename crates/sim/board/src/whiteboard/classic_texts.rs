@@ -39,6 +39,10 @@ impl Classic {
                 "Figure 8 of the Raft paper",
                 "A quorum of copies commits an entry only if it is from the leader's current term.",
             ],
+            Classic::Figure8Safe => [
+                "Figure 8, the safe ending",
+                "Committing an entry of its own term lets a leader commit all earlier ones.",
+            ],
         })
     }
 
@@ -109,19 +113,28 @@ impl Classic {
             Classic::Figure8 => &[
                 "m1 has copied entry 2 only to m2",
                 "m1 crashes before entry 2 reaches a quorum",
-                "m5 wins term 3, and appends a different entry 2",
+                "m5 wins term 3 with the votes of m3 and m4",
+                "m5 appends a different entry 2",
                 "m5 crashes before its entry reaches another member",
                 "m1 restarts as a follower",
                 "m1 cannot win term 3, in which m3 and m4 voted for m5",
                 "m1 tries again, and wins term 4",
-                "m1 copies its new entry 3 to m2",
-                "m3 rejects entry 3, because it lacks entry 2",
                 "Entry 2 is now on a quorum, but m1 does not commit it",
+                "m1 appends entry 3, its first of term 4",
                 "m1 crashes again",
                 "m5 restarts, and still has its own entry 2",
                 "m5 cannot win term 4, in which m2 and m3 voted for m1",
-                "m5 wins term 5, because its log is newer than m3's and m4's",
+                "m1 restarts as a follower",
+                "m5 wins term 5, because its log is newer than its voters'",
                 "m5 overwrites entry 2, although it was on a quorum",
+            ],
+            Classic::Figure8Safe => &[
+                "Entry 2 is now on a quorum, but m1 does not commit it",
+                "This time m1 stays up, and sends heartbeats",
+                "Entry 3 reaches a quorum, and commits entry 2 with it",
+                "m1 crashes again",
+                "m5 cannot win term 4, which has had a leader",
+                "m5 loses term 5 too, because m2 and m3 have newer logs",
             ],
         })
     }

@@ -1,7 +1,7 @@
 //! The classic demonstrations of Raft, as drawn logs and the moves that real members play from them.
 
 use super::logs::Logs;
-use crate::{Command, Move};
+use crate::{Command, Move, Rule};
 use session_input::SessionInput;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,11 +13,14 @@ pub enum Classic {
     DeposedLeader,
     CatchingUp,
     LogRepair,
+    /// Panels (a) to (d).
     Figure8,
+    /// Panel (e), which also follows (c).
+    Figure8Safe,
 }
 
 impl Classic {
-    pub const ALL: [Classic; 8] = [
+    pub const ALL: [Classic; 9] = [
         Classic::Election,
         Classic::SplitVote,
         Classic::RefusedVote,
@@ -26,6 +29,7 @@ impl Classic {
         Classic::CatchingUp,
         Classic::LogRepair,
         Classic::Figure8,
+        Classic::Figure8Safe,
     ];
 
     /// Its name in a link, its logs, and its moves.
@@ -73,9 +77,14 @@ impl Classic {
             Classic::Figure8 => [
                 "figure-8",
                 "1 2 leader commit=1 / 1 2 commit=1 / 1 term=2 commit=1 / 1 term=2 commit=1 / 1 term=2 commit=1",
-                "crash m1; elect m5 m3,m4; crash m5; restart m1; elect m1 m2,m3; elect m1 m2,m3; \
-                 reply m1 m2 append; reply m1 m3 append; reply m1 m3 append; crash m1; restart m5; \
-                 elect m5 m3,m4; elect m5 m3,m4; exchange m5 m2,m3,m4",
+                "crash m1; elect m5 m3,m4; put m5 x=3; crash m5; restart m1; elect m1 m2,m3; \
+                 elect m1 m2,m3; exchange m1 m2,m3; put m1 x=4; crash m1; restart m5; \
+                 elect m5 m2,m3,m4; restart m1; elect m5 m2,m3,m4; exchange m5 m1,m2,m3,m4",
+            ],
+            Classic::Figure8Safe => [
+                "figure-8-safe",
+                "1 2 4 leader commit=1 / 1 2 commit=1 / 1 2 commit=1 / 1 term=3 commit=1 / 1 3 term=3 commit=1",
+                "heartbeat m1; exchange m1 m2,m3; crash m1; elect m5 m2,m3,m4; elect m5 m2,m3,m4",
             ],
         }
     }
@@ -87,6 +96,11 @@ impl Classic {
 
     pub fn logs(self) -> Logs {
         Logs::parse(self.script()[1]).expect("a test plays every scene")
+    }
+
+    /// In Figure 8, a new leader appends no empty entry.
+    pub(super) fn rules_off(self) -> Vec<Rule> {
+        Vec::from_iter((self == Classic::Figure8).then_some(Rule::EmptyEntry))
     }
 
     /// The partition in which it plays.

@@ -140,9 +140,11 @@ impl Question {
                 Some(answers.plan(goal))
             }
             Kind::Play(None) => None,
-            Kind::Classic(scene) => {
-                Some(Plan { start: scene.logs(), moves: scene.moves(), ..Plan::default() })
-            }
+            Kind::Classic(scene) => Some(Plan {
+                start: scene.logs(),
+                moves: scene.moves(),
+                rules_off: scene.rules_off(),
+            }),
             Kind::Show(None) => match answers.possibility() {
                 Possibility::Possible(plan) => Some(plan),
                 Possibility::Impossible | Possibility::Unknown => None,

@@ -4,7 +4,7 @@ use board::{COMMAND_US, Event, Move, Outcome, Request, RequestState};
 use bytes::Bytes;
 use member::{CallId, Input};
 use primitives::{MessageKind, Role};
-use raft_rules::Control;
+use raft_rules::{Control, Rule};
 use session_input::ProcessAction;
 
 use super::explain::{Cause, summarise};
@@ -142,8 +142,8 @@ impl World {
                 is_past || has_match(receiver.log.last().map_or(0, |it| it.index))
             }
             MessageKind::AppendReply => is_past || !label.rejected && has_match(label.index),
-            // The election is over for the receiver.
-            MessageKind::Vote => is_past,
+            // The election is over for the receiver. Only as in the paper does it say so.
+            MessageKind::Vote => is_past && !self.rules_off.contains(Rule::CheckQuorum),
             MessageKind::VoteReply => is_past || is_current && receiver.role != Role::Candidate,
             MessageKind::PreVoteReply => {
                 is_past || is_current && receiver.role != Role::PreCandidate

@@ -206,7 +206,7 @@ impl Machine {
         let at = named.or_else(|| Socket::parse(address)).ok_or(NO_SUCH_ADDRESS)?;
         let is_own = at.ip.is_unspecified() || at.ip.is_loopback();
         let is_private = self.attributes().has_private_network;
-        if !is_own && (is_private || self.shared.address != Some(at.ip)) {
+        if !is_own && (is_private || self.shared.address.is_none_or(|it| it != at.ip)) {
             return Err(NO_SUCH_ADDRESS);
         }
         if is_private {

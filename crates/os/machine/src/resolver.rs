@@ -54,7 +54,7 @@ impl Machine {
 
     /// Resolves a name to an IP address.
     pub(crate) fn address_of(&self, name: &str) -> Option<String> {
-        if name.parse::<IpAddr>().is_ok() {
+        if name.trim_matches(['[', ']']).parse::<IpAddr>().is_ok() {
             return Some(name.into());
         }
         let known = self.host_addresses().remove(&name.to_ascii_lowercase());

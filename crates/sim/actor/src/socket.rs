@@ -1,7 +1,8 @@
 //! Socket addresses, and the open sockets of a machine as `ss` lists them.
 
+use core::fmt::{self, Display};
 use core::hash::{Hash, Hasher};
-use core::net::Ipv4Addr;
+use core::net::{IpAddr, Ipv4Addr};
 
 use serde::{Deserialize, Serialize};
 
@@ -14,16 +15,27 @@ pub fn authority(url: &str) -> &str {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Socket {
     pub port: u16,
-    /// For a listener, the unspecified address means all of the machine's addresses.
-    pub ip: Ipv4Addr,
+    /// For a listener, the unspecified address means all of the machine's addresses, of both families.
+    pub ip: IpAddr,
 }
 
 impl Hash for Socket {
     /// A wildcard socket hashes as its port alone.
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.port.hash(state);
-        if !self.ip.is_unspecified() {
-            self.ip.hash(state);
+        match self.ip {
+            _ if self.ip.is_unspecified() => {}
+            IpAddr::V4(ip) => ip.hash(state),
+            IpAddr::V6(ip) => ip.octets().iter().for_each(|it| it.hash(state)),
+        }
+    }
+}
+
+impl Display for Socket {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.ip {
+            IpAddr::V4(ip) => write!(f, "{ip}:{}", self.port),
+            IpAddr::V6(ip) => write!(f, "[{ip}]:{}", self.port),
         }
     }
 }
@@ -31,18 +43,23 @@ impl Hash for Socket {
 impl Socket {
     /// All addresses of a machine.
     pub fn any(port: u16) -> Socket {
-        Socket { ip: Ipv4Addr::UNSPECIFIED, port }
+        Socket { ip: Ipv4Addr::UNSPECIFIED.into(), port }
     }
 
     /// Parses `host:port`, with or without a scheme. `None` for a host name other than `localhost`.
     pub fn parse(address: &str) -> Option<Socket> {
         let (host, port) = authority(address).rsplit_once(':')?;
-        let ip = match host {
-            "localhost" | "[::1]" => Ipv4Addr::LOCALHOST,
-            "" | "[::]" => Ipv4Addr::UNSPECIFIED,
-            host => host.parse().ok()?,
+        let port = port.parse().ok()?;
+        let ip: IpAddr = match host {
+            "localhost" => Ipv4Addr::LOCALHOST.into(),
+            "" => return Some(Socket::any(port)),
+            host => host.trim_matches(['[', ']']).parse().ok()?,
         };
-        Some(Socket { ip, port: port.parse().ok()? })
+        Some(if ip.is_unspecified() {
+            Socket::any(port)
+        } else {
+            Socket { ip: ip.to_canonical(), port }
+        })
     }
 
     /// Whether a listener on this socket accepts calls to `called`.
@@ -94,5 +111,14 @@ mod tests {
         assert!(own.collides(any) && any.collides(own) && !own.collides(local));
         assert!(!any.collides(at("10.0.0.1:2")));
         assert_eq!(Socket::parse("controller-0:2380"), None);
+    }
+
+    #[test]
+    fn the_two_loopback_addresses_are_different() {
+        let at = |address: &str| Socket::parse(address).expect("an address");
+        let local = at("http://[0:0::1]:1");
+        assert_eq!(local.to_string(), "[::1]:1");
+        assert!(!local.collides(at("127.0.0.1:1")) && at("0.0.0.0:1").hears(local));
+        assert_eq!((at("[::]:1"), at("[::ffff:10.0.0.1]:1")), (Socket::any(1), at("10.0.0.1:1")));
     }
 }

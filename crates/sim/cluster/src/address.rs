@@ -1,9 +1,9 @@
 //! Listen addresses, and how `host:port` is routed from a machine.
 //!
-//! Every machine has its own loopback. Machines resolve names themselves, so this module sees only
+//! Every machine has its own loopback, whose `::1` is its only IPv6 address. Machines resolve names themselves, so this module sees only
 //! IP addresses and `localhost`.
 
-use core::net::Ipv4Addr;
+use core::net::{IpAddr, Ipv4Addr};
 
 use actor::{Socket, authority};
 
@@ -36,7 +36,7 @@ impl World {
         let mut all: Vec<Socket> = own.chain(members).collect();
         primitives::sort(&mut all);
         all.dedup();
-        all.iter().map(|socket| format!("{}:{}", socket.ip, socket.port)).collect()
+        all.iter().map(Socket::to_string).collect()
     }
 
     /// The machine that a host's programs run on.
@@ -55,9 +55,10 @@ impl World {
             return Some((from, called));
         }
         if called.ip.is_unspecified() {
-            return Some((from, Socket { ip: Ipv4Addr::LOCALHOST, ..called }));
+            return Some((from, Socket { ip: Ipv4Addr::LOCALHOST.into(), ..called }));
         }
-        let at = self.hosts.iter().position(|host| host.address == Some(called.ip))?;
+        let at =
+            self.hosts.iter().position(|host| host.address.is_some_and(|it| it == called.ip))?;
         Some((MachineId { host: HostId(at as u16) }, called))
     }
 
@@ -88,8 +89,8 @@ impl World {
     }
 
     /// Whether a program on the machine can bind to `ip`.
-    pub(crate) fn has_address(&self, machine: MachineId, ip: Ipv4Addr) -> bool {
+    pub(crate) fn has_address(&self, machine: MachineId, ip: IpAddr) -> bool {
         let own = self.hosts.get(usize::from(machine.host)).and_then(|host| host.address);
-        ip.is_loopback() || ip.is_unspecified() || own == Some(ip)
+        ip.is_loopback() || ip.is_unspecified() || own.is_some_and(|it| it == ip)
     }
 }

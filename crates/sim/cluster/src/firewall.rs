@@ -137,9 +137,11 @@ impl World {
             return Verdict::Accept;
         }
 
+        // `iptables` has rules for IPv4 only.
+        let core::net::IpAddr::V4(ip) = socket.ip else { return Verdict::Accept };
         let address = |machine| self.machine_address(machine);
         let is_loopback = client == server;
-        let server_ip = if socket.ip.is_unspecified() { address(server) } else { socket.ip };
+        let server_ip = if ip.is_unspecified() { address(server) } else { ip };
         let source = (if is_loopback { server_ip } else { address(client) }, CLIENT_PORT);
         let destination = (server_ip, socket.port);
         let request = Packet { source, destination, is_loopback, is_established: true };

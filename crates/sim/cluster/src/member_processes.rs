@@ -146,14 +146,7 @@ impl World {
         if !self.has_address(machine, socket.ip) {
             return failed("cannot assign requested address");
         }
-        let collides = |other: &&String| {
-            // `Socket` has no IPv6 addresses, so it takes `[::1]` for `127.0.0.1`.
-            let is_same_family = other.starts_with('[') == address.starts_with('[');
-            Socket::parse(other).is_some_and(|other| {
-                other.collides(socket)
-                    && (is_same_family || other != socket || other.ip.is_unspecified())
-            })
-        };
+        let collides = |other: &&String| Socket::parse(other).is_some_and(|it| it.collides(socket));
         if self.is_socket_in_use(machine, socket)
             || (socket.port != 0 && bound.iter().any(collides))
         {

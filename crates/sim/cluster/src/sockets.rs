@@ -3,7 +3,7 @@
 //! Each call and stream has one connection, and a member has two per peer. The source port is
 //! derived from the call number, so both machines show the same one.
 
-use core::net::Ipv4Addr;
+use core::net::{IpAddr, Ipv4Addr};
 
 use crate::slot::MemberSlot;
 use crate::{ActorId, HostId, HostInput, MachineId, Micros, OpenSocket, SocketOwner, World};
@@ -13,16 +13,12 @@ use actor::Socket;
 const FIRST_PORT: u64 = 32_768;
 const PORTS: u64 = 28_232;
 
-fn ephemeral_socket(ip: Ipv4Addr, number: u64) -> Socket {
+fn ephemeral_socket(ip: IpAddr, number: u64) -> Socket {
     Socket { ip, port: (FIRST_PORT + number % PORTS) as u16 }
 }
 
 fn format_socket(socket: Socket) -> String {
-    if socket.ip.is_unspecified() {
-        format!("*:{}", socket.port)
-    } else {
-        format!("{}:{}", socket.ip, socket.port)
-    }
+    if socket.ip.is_unspecified() { format!("*:{}", socket.port) } else { socket.to_string() }
 }
 
 fn listening_socket(socket: Socket, owner: SocketOwner) -> OpenSocket {
@@ -73,7 +69,8 @@ impl World {
                     (host.machine, SocketOwner::Listener(own))
                 }
             };
-            let ip = if client == server { open.socket.ip } else { self.machine_address(client) };
+            let ip =
+                if client == server { open.socket.ip } else { self.machine_address(client).into() };
             let from = ephemeral_socket(ip, *number);
             if open.client.host == host {
                 all.push(connected_socket(from, open.socket, SocketOwner::Call(open.client.call)));
@@ -98,8 +95,8 @@ impl World {
         let listens = |slot: &MemberSlot, from: MachineId| {
             let socket = slot.sockets.peers.first().copied().unwrap_or(Socket::any(0));
             let ip = match socket.ip.is_unspecified() {
-                true if slot.machine == from => Ipv4Addr::LOCALHOST,
-                true => self.machine_address(slot.machine),
+                true if slot.machine == from => Ipv4Addr::LOCALHOST.into(),
+                true => self.machine_address(slot.machine).into(),
                 false => socket.ip,
             };
             Socket { ip, ..socket }

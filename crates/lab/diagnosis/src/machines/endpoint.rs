@@ -5,8 +5,8 @@ use timeline::facts::Port;
 
 use super::program::flag;
 use super::routes::{
-    API_SERVER_PORT, CLIENT_PORT, CLIENT_URLS, ClientFlags, LOOPBACK, Listener, METRICS_URLS,
-    PEER_URLS, Target, Url, explain_missing_user, listeners, urls,
+    API_SERVER_PORT, CLIENT_PORT, CLIENT_URLS, ClientFlags, Listener, METRICS_URLS, PEER_URLS,
+    Target, Url, explain_missing_user, listeners, urls,
 };
 use super::tls::{self, End};
 use super::{API_SERVER, ETCD, Finding, Fix, Program, peers, pending, starts};
@@ -252,7 +252,7 @@ impl<'m> Route<'m, '_> {
         });
 
         let advertised = server.value("advertise-client-urls");
-        let host = if target.is_loopback { LOOPBACK } else { &server.machine.address };
+        let host = target.address();
         let added = Url { host, port: target.port, is_secure: Some(advertised.contains("https")) };
         finding.fix =
             server.set(CLIENT_URLS, &format!("{},{}", server.value(CLIENT_URLS), added.text()));

@@ -64,6 +64,7 @@ pub(super) const CLIENT_URLS: &str = "listen-client-urls";
 pub(super) const PEER_URLS: &str = "listen-peer-urls";
 pub(super) const METRICS_URLS: &str = "listen-metrics-urls";
 pub(super) const LOOPBACK: &str = "127.0.0.1";
+const IPV6_LOOPBACK: &str = "[::1]";
 pub(super) const API_SERVER_PORT: Port = Port(6443);
 pub(crate) const CLIENT_PORT: Port = Port(2379);
 
@@ -80,6 +81,7 @@ pub(super) struct Url<'t> {
 pub(super) struct Target<'m> {
     pub(super) machine: Machine<'m>,
     pub(super) is_loopback: bool,
+    is_ipv6: bool,
     pub(super) port: Port,
 }
 
@@ -116,10 +118,10 @@ impl<'t> Url<'t> {
     pub(super) fn target<'m>(&self, from: Machine<'m>) -> Option<Target<'m>> {
         let address = from.inspection().names.get(self.host).map_or(self.host, String::as_str);
         let is_loopback = address.starts_with("127.")
-            || ["", "localhost", "0.0.0.0", "[::]", "[::1]"].contains(&address);
+            || ["", "localhost", "0.0.0.0", "[::]", IPV6_LOOPBACK].contains(&address);
         let machine =
             if is_loopback { from } else { from.all.iter().find(|it| it.address == address)? };
-        Some(Target { machine, is_loopback, port: self.port })
+        Some(Target { machine, is_loopback, is_ipv6: address == IPV6_LOOPBACK, port: self.port })
     }
 }
 
@@ -143,10 +145,19 @@ pub(super) fn listeners(program: Program<'_>) -> Vec<Listener<'_>> {
 }
 
 impl<'m> Target<'m> {
+    pub(super) fn address(&self) -> &'m str {
+        match (self.is_loopback, self.is_ipv6) {
+            (_, true) => IPV6_LOOPBACK,
+            (true, _) => LOOPBACK,
+            _ => &self.machine.inspection().address,
+        }
+    }
+
     pub(super) fn is_heard_by(&self, machine: Machine<'_>, url: &Url<'_>) -> bool {
         let is_any = ["", "0.0.0.0", "[::]", "::"].contains(&url.host);
         let is_same = |it: Target<'_>| {
-            it.machine.index == machine.index && it.is_loopback == self.is_loopback
+            it.machine.index == machine.index
+                && (it.is_loopback, it.is_ipv6) == (self.is_loopback, self.is_ipv6)
         };
         machine.index == self.machine.index
             && url.port == self.port

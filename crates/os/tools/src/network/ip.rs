@@ -1,5 +1,6 @@
 //! `ip address`, `ip link` and `ip route` (iproute2 6.1), for scripts that look up the machine's
-//! address. A machine has `lo` and, if it has an address, `eth0` in a /24 network. There is no IPv6.
+//! address. A machine has `lo` and, if it has an address, `eth0` in a /24 network. Only `lo` has
+//! an IPv6 address.
 //!
 //! Left out: all changes.
 
@@ -195,7 +196,9 @@ fn list_devices(
         let inet = format!(
             "    inet {network}{inet_broadcast} scope {scope} {name}\n       valid_lft forever preferred_lft forever"
         );
-        records.push(match style {
+        let has_inet6 = number == 1 && !style.inet_only && !links_only;
+        let inet6 = "    inet6 ::1/128 scope host \n       valid_lft forever preferred_lft forever";
+        let record = match style {
             Style { brief: true, .. } if links_only => {
                 format!("{name:<16} {state:<14} {mac} {flags} ")
             }
@@ -204,6 +207,12 @@ fn list_devices(
             Style { one_line: true, .. } => format!("{number}: {name}{inet}"),
             Style { inet_only: true, .. } => format!("{head}\n{inet}"),
             _ => format!("{head}{link}\n{inet}"),
+        };
+        records.extend(match style {
+            _ if !has_inet6 => vec![record],
+            Style { brief: true, .. } => vec![record + "::1/128 "],
+            Style { one_line: true, .. } => vec![record, format!("{number}: {name}{inet6}")],
+            _ => vec![format!("{record}\n{inet6}")],
         });
     }
     Ok(records)

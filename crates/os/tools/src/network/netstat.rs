@@ -35,10 +35,10 @@ pub(super) async fn netstat(process: Process) -> ToolResult {
     let mut sockets = process.kernel.sockets().await;
     let dual: Vec<u16> = sockets
         .iter()
-        .filter(|it| ss::is_ipv6(&it.local))
+        .filter(|it| it.local.starts_with('*'))
         .map(|it| ss::parse_port(&it.local))
         .collect();
-    let is_ipv6 = |local: &str| dual.contains(&ss::parse_port(local));
+    let is_ipv6 = |local: &str| ss::is_ipv6(local) || dual.contains(&ss::parse_port(local));
     sockets.retain(|socket| {
         let is_wanted = has('a') || socket.peer.is_none() == has('l');
         let is_family = has('4') == has('6') || has('6') == is_ipv6(&socket.local);
@@ -55,6 +55,7 @@ pub(super) async fn netstat(process: Process) -> ToolResult {
     let hosts = if has('n') { Vec::new() } else { getent::read_hosts(&process) };
     let shown = |address: &str| {
         let (host, port) = address.rsplit_once(':').unwrap_or((address, ""));
+        let host = host.trim_matches(['[', ']']);
         let port = ss::service_name(port).filter(|_| !has('n')).unwrap_or(port);
         let host = match hosts.iter().find(|(own, _)| own == host) {
             Some((_, names)) => &names[0],

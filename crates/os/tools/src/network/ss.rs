@@ -72,9 +72,8 @@ pub(super) async fn ss(process: Process) -> ToolResult {
         .collect();
     for socket in &mut sockets {
         // On a dual-stack listener, IPv4 connections appear with IPv4-mapped IPv6 addresses.
-        if let Some(peer) =
-            socket.peer.as_mut().filter(|_| of_both.contains(&parse_port(&socket.local)))
-        {
+        let is_mapped = of_both.contains(&parse_port(&socket.local)) && !is_ipv6(&socket.local);
+        if let Some(peer) = socket.peer.as_mut().filter(|_| is_mapped) {
             (socket.local, *peer) = (to_ipv4_mapped(&socket.local), to_ipv4_mapped(peer));
         }
     }
@@ -140,7 +139,11 @@ fn socket_row(socket: &Socket, users: String, in_numbers: bool) -> Row {
         let (host, port) = address.rsplit_once(':').unwrap_or((address, ""));
         (format!("{host}:"), service_name(port).filter(|_| !in_numbers).unwrap_or(port).to_string())
     };
-    let everybody = if is_ipv6(&socket.local) { "*:*" } else { "0.0.0.0:*" };
+    let everybody = match socket.local.as_bytes() {
+        [b'*', ..] => "*:*",
+        [b'[', ..] => "[::]:*",
+        _ => "0.0.0.0:*",
+    };
     let (local, local_port) = parts(&socket.local);
     let (peer, peer_port) = parts(socket.peer.as_deref().unwrap_or(everybody));
     let (state, backlog) = match socket.peer {

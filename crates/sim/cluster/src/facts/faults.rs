@@ -428,7 +428,7 @@ impl World {
     fn blocks_port(&self, Connection { from, to, port: Port(port) }: Connection) -> bool {
         let ip = self.address(to.0).filter(|_| from != to).unwrap_or(Ipv4Addr::LOCALHOST);
         let [from, to] = [from, to].map(|host| MachineId { host });
-        self.connection_verdict(from, to, Socket { ip, port }) != Verdict::Accept
+        self.connection_verdict(from, to, Socket { ip: ip.into(), port }) != Verdict::Accept
     }
 
     #[cold]

@@ -134,6 +134,39 @@ fn a_finger_rewinds_branches_and_compares() {
 }
 
 #[test]
+fn a_comparison_marks_different_keys_and_explains_the_clicked_side() {
+    let lab = LabPage::start();
+    lab.open("?seed=2&profile=3.4&v2=1");
+    wait_for_leader(&lab);
+    let write = |name: &str| {
+        let line = format!("ETCDCTL_API=2 etcdctl set /old {name}; etcdctl put {name} 1; sleep 1");
+        assert_eq!(lab.exec_api(&line).0, 0);
+        time_ms(&lab)
+    };
+    let fork_ms = time_ms(&lab);
+    let end_ms = write("apple");
+    lab.act(json!({"kind": "seek", "time_ms": fork_ms}));
+    lab.act(json!({"kind": "play"}));
+    let end_ms = end_ms.max(write("banana"));
+    lab.id("compare").click();
+    lab.act(json!({"kind": "run", "until_ms": end_ms + 500}));
+    wait_for_equal_clocks(&lab);
+
+    let in_a = |css: &str| format!("[data-testid=comparison-side][data-name=A] {css}");
+    lab.find(in_a(&testid("compare-keys"))).click();
+    lab.find(in_a("[data-key='/old'][data-differs=true]")).wait();
+    lab.find(in_a(&testid("compare-log"))).click();
+    lab.find(in_a(&testid("why-entry"))).wait();
+    lab.eval(&format!(
+        "[...document.querySelectorAll({})].pop().dispatchEvent(new MouseEvent('click', {{bubbles: true}}))",
+        json!(in_a(&testid("why-entry")))
+    ));
+    lab.wait_until("A's put", || lab.id("explanation").text().contains("apple"));
+    assert_eq!(lab.state()["branch"], "A");
+    lab.assert_clean();
+}
+
+#[test]
 fn the_keyboard_rewinds_branches_and_compares() {
     let lab = LabPage::start();
     let LeaderKillSession { first_leader, kill_ms, end_ms, hash } = kill_the_leader(&lab);

@@ -1,14 +1,15 @@
 //! One side of a comparison: a branch's title, its headline, and one view of it.
 
-use super::keys;
+use super::keys::{self, ComparedKeys};
 use crate::app::controller::handle::ControllerHandle;
-use crate::app::controller::timeline::switch_branch;
+use crate::app::controller::timeline::{explain_in_branch, switch_branch};
 use crate::browser::language::{current_language, fill, say};
 use crate::session::branches::branch_label;
 use crate::session::query::Query;
 use crate::views::diagram::headline::Headline;
 use crate::views::raft_log::RaftLogTab;
 use crate::views::sequence::view::SequenceView;
+use crate::widgets::ByIdentity;
 use crate::widgets::button::{button, plain_button};
 use crate::widgets::figure::{render_figure, use_drawing};
 use crate::widgets::size::use_size;
@@ -180,11 +181,15 @@ fn render_tab_content(props: &Props, frame: &Rc<Frame>) -> Html {
             };
             html! { <SequenceView sequence={Rc::new(sequence)} /> }
         }
-        SideTab::Log => html! {
-            <RaftLogTab session={controller.session()} {frame} />
-        },
+        SideTab::Log => {
+            let branch = props.branch;
+            let on_question = Callback::from(move |it| explain_in_branch(&controller, branch, it));
+            html! { <RaftLogTab {on_question} {frame} /> }
+        }
         SideTab::Keys => {
-            keys::render_table(props.reply.as_deref(), props.opposite_reply.as_deref())
+            let [reply, opposite_reply] =
+                [&props.reply, &props.opposite_reply].map(|it| it.clone().map(ByIdentity));
+            html! { <ComparedKeys {reply} {opposite_reply} /> }
         }
     }
 }

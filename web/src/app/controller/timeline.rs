@@ -1,6 +1,7 @@
 //! Sends the timeline's queries, steps backwards, and seeks on behalf of the user.
 
 use super::Controller;
+use super::effects::send;
 use super::input_queue::submit_input;
 use super::seek::{seek, seek_time};
 use crate::activity::update::Input;
@@ -16,6 +17,7 @@ use session_input::{Action, Moment, StepTarget};
 use std::cell::RefCell;
 use std::rc::Rc;
 use timeline::{Query, overview};
+use why_data::Question;
 
 #[derive(Default)]
 pub(crate) struct Stepper {
@@ -150,6 +152,21 @@ pub(crate) fn switch_branch(controller: &Rc<Controller>, branch: usize) {
         && state.session.timeline.comparison.is_none();
     drop(state);
     go_to_time(controller, branch, if is_at_end { Micros::MAX } else { moment.time_us });
+}
+
+/// An explanation is about the session, so that goes to the branch first.
+pub(crate) fn explain_in_branch(controller: &Rc<Controller>, branch: usize, question: Question) {
+    if seek_destination(controller).0 == branch {
+        return send(controller, question);
+    }
+    note_leaving_present(controller);
+    let arrival = seek_time(controller, Some(branch), seek_destination(controller).1.time_us);
+    let controller = Rc::clone(controller);
+    yew::platform::spawn_local(async move {
+        if arrival.promise.await.is_ok() {
+            send(&controller, question);
+        }
+    });
 }
 
 /// Switches to the next branch, or from the newest to the first.

@@ -17,7 +17,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    pub(crate) session: SessionHandle,
+    pub(crate) on_question: Callback<Question>,
     pub(crate) frame: Rc<Frame>,
     #[prop_or_default]
     pub(crate) highlights: Rc<Highlights>,
@@ -29,7 +29,22 @@ pub(crate) fn render(ViewContext { session, state, .. }: ViewContext<'_>) -> Htm
         Some(highlights) => (state.diagram_frame(), highlights),
         None => (state.diagram.stable_frame.clone(), Rc::default()),
     };
-    html! { <RaftLogTab {session} {frame} {highlights} /> }
+    html! { <SessionsLog {session} {frame} {highlights} /> }
+}
+
+#[derive(Properties, PartialEq)]
+struct SessionProps {
+    session: SessionHandle,
+    frame: Rc<Frame>,
+    highlights: Rc<Highlights>,
+}
+
+/// The same callback in every render spares the grids those in which nothing has changed.
+#[component]
+fn SessionsLog(SessionProps { session, frame, highlights }: &SessionProps) -> Html {
+    let on_question =
+        use_callback(session.clone(), |it, session| session.request(Request::Why(it)));
+    html! { <RaftLogTab {on_question} frame={frame.clone()} highlights={highlights.clone()} /> }
 }
 
 #[component]
@@ -45,7 +60,7 @@ pub(crate) fn RaftLogTab(props: &Props) -> Html {
         let grid = LogGrid::with_contents(cluster, &props.highlights, width.into());
         let id = format!("{:x}", cluster.id);
         let title = (clusters.len() > 1).then(|| fill("Raft log of cluster {0}", &[&id]));
-        html! { <ClusterLog key={id} session={props.session.clone()} {grid} {title} /> }
+        html! { <ClusterLog key={id} on_question={props.on_question.clone()} {grid} {title} /> }
     };
     let empty = say(
         "No log entries yet. Once etcd runs, every write adds one, such as `etcdctl put name Alice`.",
@@ -71,15 +86,15 @@ pub(crate) fn RaftLogTab(props: &Props) -> Html {
 
 #[derive(Properties, PartialEq)]
 struct ClusterProps {
-    session: SessionHandle,
+    on_question: Callback<Question>,
     grid: LogGrid,
     title: Option<String>,
 }
 
 #[component]
-fn ClusterLog(ClusterProps { session, grid, title }: &ClusterProps) -> Html {
-    let ask = callback!([session, grid], move |target| {
-        question_about(&grid, target).into_iter().for_each(|it| session.request(Request::Why(it)));
+fn ClusterLog(ClusterProps { on_question, grid, title }: &ClusterProps) -> Html {
+    let ask = callback!([on_question, grid], move |target| {
+        question_about(&grid, target).into_iter().for_each(|it| on_question.emit(it));
     });
     html! {
         <>

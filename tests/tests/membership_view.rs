@@ -147,13 +147,11 @@ fn check_command(run: &mut InProcess, forecast: &Forecast, context: &str) {
         }
     }
     let view = membership(run);
-    if !matches!(forecast.outcome, Outcome::Refused(_)) {
-        let names = |seats: &draw::members::Seats| {
-            std::collections::BTreeSet::from_iter(seats.voters.iter().map(|it| it.name.clone()))
-        };
-        let counts = |seats: &draw::members::Seats| (names(seats), seats.up, seats.needed);
-        assert_eq!(counts(&view.seats), counts(&forecast.after), "{context}");
-    }
+    let names = |seats: &draw::members::Seats| {
+        std::collections::BTreeSet::from_iter(seats.voters.iter().map(|it| it.name.clone()))
+    };
+    let counts = |seats: &draw::members::Seats| (names(seats), seats.up, seats.needed);
+    assert_eq!(counts(&view.seats), counts(&forecast.after), "{context}");
     let is_stuck = |it: &draw::members::JourneyStep| {
         it.progress == Progress::Next(None) && it.label != "Let it catch up"
     };

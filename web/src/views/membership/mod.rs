@@ -309,10 +309,15 @@ impl View<'_> {
         }
     }
 
+    /// The pointed action, unless etcd would refuse it.
+    fn pointed_change(&self) -> Option<&Forecast> {
+        self.pointed.filter(|it| !matches!(it.outcome, Outcome::Refused(_)))
+    }
+
     fn render_card(&self, card: &Card, is_in_quorum: bool, was_promoted: bool) -> Html {
         let session = &self.props.session;
         let actions = self.props.cluster.forecasts.iter().filter(|it| it.subject == Some(card.id));
-        let change = self.pointed.and_then(|it| match it.change {
+        let change = self.pointed_change().and_then(|it| match it.change {
             change if it.subject == Some(card.id) => Some(change),
             Change::Recover => Some(Change::Remove),
             _ => None,
@@ -379,7 +384,7 @@ impl View<'_> {
     /// The place of the member that the pointed action would bring. It is kept free, so that
     /// pointing moves nothing.
     fn render_ghost(&self, changes: &[Change], text: AttrValue) -> Html {
-        let forecast = self.pointed.filter(|it| changes.contains(&it.change));
+        let forecast = self.pointed_change().filter(|it| changes.contains(&it.change));
         let name = forecast.map(|it| match it.name.len() {
             ..=SHORT_NAME_BYTES => it.name.clone(),
             _ => draw::initials(&it.name),

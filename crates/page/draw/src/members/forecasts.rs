@@ -28,7 +28,7 @@ pub struct Forecast {
     pub is_template: bool,
     /// etcd refuses it while a connection is less than five seconds old.
     pub needs_stable_links: bool,
-    /// The voters if the change were made.
+    /// The voters after the command. A refusal leaves them as they are.
     pub after: Seats,
     pub outcome: Outcome,
     pub reason: String,
@@ -143,19 +143,6 @@ impl Outcome {
 /// The error's text and an explanation, if etcd refuses a change.
 type Check = Result<(), (&'static str, &'static str)>;
 
-impl Forecast {
-    fn checked(self, check: Check, language: &Language) -> Forecast {
-        match check {
-            Ok(()) => self,
-            Err((error, reason)) => Forecast {
-                outcome: Outcome::Refused(error),
-                reason: language.say(reason).into(),
-                ..self
-            },
-        }
-    }
-}
-
 impl Context<'_> {
     pub(super) fn seats(&self, cluster: &Cluster) -> Seats {
         let mut voters = Vec::new();
@@ -177,6 +164,18 @@ impl Context<'_> {
             needed: voters.len() / 2 + 1,
             voters,
         }
+    }
+
+    fn checked(&self, forecast: Forecast, check: Check) -> Forecast {
+        match check {
+            Ok(()) => forecast,
+            Err((error, reason)) => self.refused(forecast, error, self.language.say(reason).into()),
+        }
+    }
+
+    fn refused(&self, forecast: Forecast, error: &'static str, reason: String) -> Forecast {
+        let after = self.seats(self.cluster);
+        Forecast { outcome: Outcome::Refused(error), reason, after, ..forecast }
     }
 
     /// Repairs come first, and the removal of working members last.
@@ -302,7 +301,7 @@ impl Context<'_> {
                 .cluster
                 .member(peer.id)
                 .is_some_and(|it| !matches!(it.status, Status::Stopped | Status::Crashed));
-        Forecast { needs_stable_links, ..forecast }.checked(check, self.language)
+        self.checked(Forecast { needs_stable_links, ..forecast }, check)
     }
 
     fn promote(&self, peer: &PeerView, leader: &MemberView) -> Forecast {
@@ -319,17 +318,10 @@ impl Context<'_> {
             let percent = 100 * matched / leader.last_index.max(1);
             let text = texts("A learner needs 90 % of the leader's log, and {0} has {1} %.");
             let reason = self.language.fill(text, &[&forecast.name, &percent]);
-            return Forecast {
-                outcome: Outcome::Refused("in sync with leader"),
-                reason,
-                ..forecast
-            };
+            return self.refused(forecast, "in sync with leader", reason);
         }
         let is_ready = reconfig::is_ready_to_promote(&self.checked_peers(), peer.id);
-        forecast.checked(
-            is_ready.then_some(()).ok_or(explain(Refusal::NotEnoughStarted)),
-            self.language,
-        )
+        self.checked(forecast, is_ready.then_some(()).ok_or(explain(Refusal::NotEnoughStarted)))
     }
 
     fn add(&self, learner: bool, leader: &MemberView) -> Forecast {
@@ -359,8 +351,7 @@ impl Context<'_> {
         let new = PeerView { id: NEW_ID, learner, name: name.clone() };
         let add = |frame: &mut Frame| self.change_peers(frame, |peers| peers.push(new));
         let forecast = self.forecast(change, None, command, reason, add);
-        Forecast { name, is_template, needs_stable_links: true, ..forecast }
-            .checked(check, self.language)
+        self.checked(Forecast { name, is_template, needs_stable_links: true, ..forecast }, check)
     }
 
     /// kubeadm joins a control plane only while all members are healthy.

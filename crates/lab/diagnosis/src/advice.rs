@@ -65,6 +65,20 @@ pub(crate) fn tell_advice(
     }
 }
 
+/// Tells the alarm for which `endpoint health` has rejected an answer. Returns false if there is none.
+pub(crate) fn tell_alarm(draft: &mut Diagnosis<'_, '_>, run: &Run, call: &Call) -> bool {
+    if run.client.verb == "endpoint health"
+        && let Some(result) = why::alarms::tell_corruption(draft, call.answered_us)
+            .or_else(|| why::alarms::tell_quota(draft, call.answered_us))
+    {
+        draft.conclude(result);
+        crate::quota::tell_way_out(draft, draft.machines.program_of(run));
+        draft.conclude(say("`endpoint health` counts a member with an alarm as unhealthy"));
+        return true;
+    }
+    false
+}
+
 /// Explains a command that failed after a successful response, or whose output shows a fault.
 fn tell_aftermath(draft: &mut Diagnosis<'_, '_>, run: &Run, call: &Call) {
     let name = call.member.map_or(call.address.as_str(), |member| draft.name(member));
@@ -93,14 +107,8 @@ fn tell_aftermath(draft: &mut Diagnosis<'_, '_>, run: &Run, call: &Call) {
         if run.client.verb == "move-leader" && is_follower {
             return draft.conclude(fill("That was only a query of its status. {0} is not the leader, and this command needs the leader's endpoint", &[&name]));
         }
-        if run.client.verb == "endpoint health"
-            && let Some(result) = why::alarms::tell_corruption(draft, state.time_us)
-                .or_else(|| why::alarms::tell_quota(draft, state.time_us))
-        {
-            draft.conclude(result);
-            crate::quota::tell_way_out(draft, machines.program_of(run));
-            return draft
-                .conclude(say("`endpoint health` counts a member with an alarm as unhealthy"));
+        if tell_alarm(draft, run, call) {
+            return;
         }
         match machines.program_of(run) {
             Some(program) => command::quote_error(draft, program),

@@ -246,7 +246,7 @@ fn explain<'f>(draft: &mut Diagnosis<'_, 'f>, subject: Option<Subject<'f>>) {
         SubjectKind::Program(program) => Some(program),
         SubjectKind::Edit(..) => None,
     };
-    if let Some(program) = program.filter(|it| it.shell_line().is_some_and(|it| it.is_question)) {
+    if let Some(program) = program.filter(|it| shares_line(*it)) {
         repeat_alone(draft, program);
     }
     if subject.has_failed || !draft.told.is_empty() {
@@ -352,7 +352,22 @@ pub(crate) fn explain_offline(draft: &mut Diagnosis<'_, '_>, program: Program<'_
     true
 }
 
-/// The rest of the line may have edited a file, which must not be done twice.
+/// Whether its line also asks the question, causes a fault, or runs other programs before or after it.
+/// A program in a pipe or a container cannot be repeated without the rest.
+fn shares_line(program: Program<'_>) -> bool {
+    let Program { machine, run, .. } = program;
+    let is_apart = |it: Program<'_>| {
+        let (first, second) = if it.run.pid < run.pid { (it.run, run) } else { (run, it.run) };
+        let is_after = first.ended_us.is_some_and(|ended_us| ended_us <= second.began_us);
+        it.run.author == run.author && it.run.pid != run.pid && is_after && !second.reads_pipe
+    };
+    let mut faults = machine.all.facts.faults.iter().flat_map(|it| &it.inputs);
+    let has_others = faults.any(|it| Some(it) == run.author.line()) || machine.runs().any(is_apart);
+    program.shell_line().is_some_and(|it| it.is_question)
+        || has_others && !run.reads_pipe && run.container.is_none()
+}
+
+/// The rest of the line may have killed a member or edited a file, which must not be done twice.
 fn repeat_alone(draft: &mut Diagnosis<'_, '_>, program: Program<'_>) {
     let variables = program.run.env.iter().filter(|_| program.run.is_etcd_client());
     let variables = variables.map(|it| format!("{}={} ", it.name, command_line::quote(&it.value)));

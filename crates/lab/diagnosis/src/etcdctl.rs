@@ -1,15 +1,16 @@
 //! Explains one invocation of etcdctl: its own files, its way to a member, and that member's answer.
 
-use timeline::facts::{Answer, Call, ErrorKind, FaultKind, Request, Run};
+use timeline::facts::{Answer, Call, ErrorKind, FaultKind, MemberIndex, Request, Run};
 use why::request::{
-    ClientMark, command_name, deciding_call, failed_calls, is_handshake, member_name,
-    needs_all_endpoints, tell_deciding_call, tell_effect,
+    ClientMark, Failure, command_name, deciding_call, failed_calls, is_handshake, member_name,
+    needs_all_endpoints, tell_answer, tell_deciding_call, tell_effect,
 };
 use why::v2::tell_api_choice;
 
 use crate::machines::{Machines, Program, clients, peers, routes};
 use crate::{
-    Cause, Diagnosis, Probe, Tone, Values, code, command, fill, kubectl, quote, remarks, say,
+    Cause, Diagnosis, Probe, Tone, Values, code, command, fill, history, kubectl, quote, remarks,
+    say,
 };
 
 pub(crate) fn explain_run<'f>(draft: &mut Diagnosis<'_, 'f>, run: &'f Run) {
@@ -21,6 +22,8 @@ pub(crate) fn explain_run<'f>(draft: &mut Diagnosis<'_, 'f>, run: &'f Run) {
 
     let machines = draft.machines;
     let program = machines.program_of(run);
+    let last = deciding_call(run);
+    last.into_iter().for_each(|it| history::keep_to_cluster(draft, &it.state, it.member));
     let failing = program.filter(|_| run.code != Some(0));
     if draft.tell(failing.and_then(clients::explain_client)) {
         return;
@@ -40,7 +43,6 @@ pub(crate) fn explain_run<'f>(draft: &mut Diagnosis<'_, 'f>, run: &'f Run) {
         }
     }
 
-    let last = deciding_call(run);
     let is_watching = last.is_some_and(|it| {
         matches!((&it.request, &it.answer), (Request::Watch { .. }, Some(Answer::Ok { .. })))
     });
@@ -59,7 +61,12 @@ pub(crate) fn explain_run<'f>(draft: &mut Diagnosis<'_, 'f>, run: &'f Run) {
         if let Some(call) = last {
             tell_effect(draft, run, call);
         }
-        return;
+
+        // The machines know nothing of the listeners of members that the lab runs itself.
+        let mut members = MemberIndex::of(&machines.facts.members);
+        let has_programs = members.all(|at| machines.member_program(at).is_some());
+        let told = has_programs.then_some(Failure::NoMember).into_iter();
+        return tell_other_endpoints(draft, run, told.chain([Failure::NoAnswer]).collect());
     }
     let Some(call) = last else { return explain_without_call(draft, run, program) };
     if explain_tls(draft, run, &failed_calls(run)) {
@@ -69,6 +76,31 @@ pub(crate) fn explain_run<'f>(draft: &mut Diagnosis<'_, 'f>, run: &'f Run) {
     // Any other is followed through the cluster, as it was then.
     tell_deciding_call(draft, run);
     crate::advice::tell_advice(draft, run, call, program);
+    tell_other_endpoints(draft, run, vec![Failure::of(call)]);
+}
+
+/// A command that needs all of its endpoints can fail at each for another reason.
+fn tell_other_endpoints<'f>(draft: &mut Diagnosis<'_, 'f>, run: &'f Run, mut told: Vec<Failure>) {
+    let failed = failed_calls(run);
+    if !needs_all_endpoints(run) || run.code == Some(0) || failed.is_empty() {
+        return;
+    }
+
+    let mut has_others = false;
+    for call in failed.into_iter().rev().filter(|it| !is_handshake(it)) {
+        let failure = Failure::of(call);
+        if !told.contains(&failure) && failure != Failure::Refused(ErrorKind::TlsMismatch) {
+            told.push(failure);
+            tell_answer(draft, run, call);
+            has_others = true;
+        }
+    }
+    let is_answer = |it: &&Call| matches!(it.answer, Some(Answer::Ok { .. })) && !is_handshake(it);
+    let answered = run.calls.iter().rfind(is_answer);
+    has_others |= answered.is_some_and(|it| crate::advice::tell_alarm(draft, run, it));
+
+    // The command would still fail at those.
+    draft.plan().fixes.extend(has_others.then_some(None));
 }
 
 /// Starting the missing member repairs the cluster, but adding it again would still fail.

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use primitives::Micros;
-use timeline::facts::MemberIndex;
+use timeline::facts::{ClusterState, MemberIndex, WriteFact};
 use why::keys::{KeyVersion, may_be_outdated, tell_last_change};
 use why_data::inspection::Restored;
 
@@ -69,6 +69,32 @@ impl<'f> Replacement<'f> {
     }
 }
 
+/// Hides from the rest of an explanation the writes of the clusters beside a member's own.
+pub(crate) fn keep_to_cluster(
+    draft: &mut Diagnosis<'_, '_>,
+    state: &ClusterState,
+    member: Option<MemberIndex>,
+) {
+    let machines = draft.machines;
+    let cluster_of = |at: MemberIndex| state.members.get(usize::from(at)).map(|it| it.cluster_id);
+    let Some(own) = member.and_then(cluster_of).filter(|id| *id != 0) else { return };
+
+    // A restore changes the cluster's id, and its snapshot may come from any cluster.
+    let server = member.and_then(|at| machines.member_program(at));
+    let began_us = server.and_then(Replacement::of).map_or(0, |it| it.time_us);
+    let is_own = |it: &WriteFact| {
+        it.cluster_id == own || cluster_of(it.leader) == Some(own) || it.state.time_us < began_us
+    };
+    if !machines.facts.writes.iter().chain(&machines.facts.other_writes).all(is_own) {
+        draft.facts = machines.own_facts.get_or_init(|| {
+            let mut facts = machines.facts.clone();
+            facts.writes.retain(is_own);
+            facts.other_writes.retain(is_own);
+            facts
+        });
+    }
+}
+
 /// A member that is in the wrong cluster, or has other data than its peers, explains any answer.
 pub(crate) fn tell_split(draft: &mut Diagnosis<'_, '_>, member: Option<MemberIndex>) -> bool {
     let all = draft.machines;
@@ -84,7 +110,7 @@ impl<'f, 'k> History<'f, 'k> {
         wanted: Wanted<'k>,
         before_us: Micros,
     ) -> History<'f, 'k> {
-        let facts = machines.facts;
+        let facts = machines.own_facts.get().unwrap_or(machines.facts);
         let writes = facts.writes.iter().chain(&machines.object_writes).chain(&facts.other_writes);
         let writes = writes.filter(|it| it.state.time_us < before_us);
         let versions = writes.flat_map(|fact| {

@@ -126,6 +126,7 @@ pub(crate) fn explain_key(draft: &mut Diagnosis<'_, '_>, key: &[u8]) {
     draft.out.question = fill("What happened to `{0}`?", &[&name]);
 
     // The record goes on across a restore or an empty start, but the data does not.
+    history::keep_to_cluster(draft, &draft.machines.facts.now, leader);
     let history =
         History::new(draft.machines, leader, Wanted { key, is_prefix: false }, Micros::MAX);
     let is_gone = history.stored_keys().is_empty();

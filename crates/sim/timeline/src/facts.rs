@@ -365,6 +365,7 @@ pub struct Outcome {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct WriteFact {
     pub write: Write,
+    pub cluster_id: u64,
     pub leader: MemberIndex,
     pub origin: WriteOrigin,
     pub state: ClusterState,

@@ -20,10 +20,37 @@ pub fn deciding_call(run: &Run) -> Option<&Call> {
     failed_calls(run).into_iter().max_by_key(|call| call.answered_us).or(run.calls.back())
 }
 
+/// How a call has failed.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Failure {
+    NoMember,
+    NoAnswer,
+    Refused(ErrorKind),
+}
+
+impl Failure {
+    pub fn of(call: &Call) -> Failure {
+        match call.answer {
+            _ if call.member.is_none() => Failure::NoMember,
+            Some(Answer::Error { kind, .. }) if kind != ErrorKind::Unavailable => {
+                Failure::Refused(kind)
+            }
+            _ => Failure::NoAnswer,
+        }
+    }
+}
+
 /// Follows the call that decided a run through the cluster.
 pub fn tell_deciding_call<'f>(draft: &mut Draft<'f>, run: &'f Run) {
-    let failed = failed_calls(run);
     let Some(call) = deciding_call(run) else { return };
+    tell_answer(draft, run, call);
+    tell_effect(draft, run, call);
+}
+
+/// Explains a call's answer, or why it and the calls like it got none.
+pub fn tell_answer<'f>(draft: &mut Draft<'f>, run: &'f Run, call: &'f Call) {
+    let mut failed = failed_calls(run);
+    failed.retain(|it| !needs_all_endpoints(run) || Failure::of(it) == Failure::of(call));
     match &call.answer {
         Some(
             Answer::Error { kind: ErrorKind::Unavailable, .. }
@@ -44,7 +71,6 @@ pub fn tell_deciding_call<'f>(draft: &mut Draft<'f>, run: &'f Run) {
             explain_answer(draft, run, call, *revision, *is_negative)
         }
     }
-    tell_effect(draft, run, call);
 }
 
 pub fn command_name(run: &Run) -> String {

@@ -334,10 +334,11 @@ pub(crate) fn explain_empty_start(server: Program<'_>) -> Option<Finding> {
         let last_us = first.last_working().and_then(|it| it.run.ended_us);
         if finding.causes.is_empty() || Some(unused.restore.run.began_us) > last_us {
             blame_restore(unused.restore, &mut finding);
+            finding.fix = None;
         }
         finding.notes.push(unused.describe_place());
         finding.chain.push(ChainLink { name: unused.path.into(), state: LinkState::NotInUse });
-        finding.fix = unused.switch_to(server);
+        finding.fix = finding.fix.or_else(|| unused.switch_to(server));
     } else if let Some(failed) = server
         .machine
         .all

@@ -167,7 +167,7 @@ pub(super) fn explain_bootstrap(server: Program<'_>) -> Vec<Finding> {
 
     // It has got that list, and its own flags do not fit it.
     let mut finding = match entry {
-        Some(entry) if entry.has_joined && !joins => {
+        Some(entry) if entry.has_joined && (!joins || server.last_working().is_some()) => {
             let text = fill(
                 "The cluster already has a member at {0}, but etcd on {1} found no data in `{2}`. A member without its data must be removed, added again, and started with `--initial-cluster-state existing`",
                 &[&code(url), &server.machine.name(), &code(server.value("data-dir"))],

@@ -31,7 +31,7 @@ mod settings;
 mod starts;
 pub(crate) mod tls;
 
-use std::cell::{Cell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::ops::Deref;
 
 use primitives::Micros;
@@ -56,6 +56,8 @@ pub(crate) struct Machines<'f> {
     inspections: Vec<Inspection>,
     /// The API servers' creations and deletions of keys.
     pub(crate) object_writes: Vec<WriteFact>,
+    /// The facts without the writes of other clusters, if there are any.
+    pub(crate) own_facts: OnceCell<Facts>,
     pub(crate) plan: RefCell<Plan>,
     depth: Cell<u8>,
 }
@@ -112,6 +114,7 @@ impl<'f> Machines<'f> {
             facts,
             inspections,
             object_writes: Vec::new(),
+            own_facts: OnceCell::new(),
             plan: RefCell::default(),
             depth: Cell::new(0),
         };
@@ -171,6 +174,7 @@ impl<'f> Machines<'f> {
                     changes: vec![change],
                     has_more: false,
                 },
+                cluster_id: 0,
                 leader: MemberIndex::at(0),
                 origin: line.map_or(WriteOrigin::Other, WriteOrigin::Command),
                 state: ClusterState { time_us: event.time_us, ..ClusterState::default() },

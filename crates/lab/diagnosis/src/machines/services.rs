@@ -162,9 +162,13 @@ pub(crate) fn explain_missing_unit(machine: Machine<'_>, name: &str) -> Finding 
     finding.with_fix(fix.map(|fix| fix.and(Fix::restart(machine, Restart::Unit(name.into())))))
 }
 
-/// The latest `systemctl` with one of these verbs for a unit.
-fn last_job<'m>(machine: Machine<'m>, unit: &Unit, verbs: &[&str]) -> Option<Program<'m>> {
-    machine.runs().rfind(|it| {
+/// The runs of `systemctl` that have succeeded with one of these verbs for a unit.
+fn jobs<'m>(
+    machine: Machine<'m>,
+    unit: &Unit,
+    verbs: &[&str],
+) -> impl DoubleEndedIterator<Item = Program<'m>> {
+    machine.runs().filter(|it| {
         verbs.contains(&it.run.verb())
             && it.run.operands().contains(&unit.name)
             && it.run.code == Some(0)
@@ -182,7 +186,7 @@ fn explain_masked(server: Program<'_>, unit: &Unit) -> Finding {
     {
         edit.blame(&mut finding);
     }
-    let was_masked = last_job(machine, unit, &["mask"]).is_some();
+    let was_masked = jobs(machine, unit, &["mask"]).next().is_some();
     let unmask = Fix::on(machine, format!("systemctl unmask {}", unit.name));
     finding.with_fix(was_masked.then(|| unmask.and(server.restart())))
 }
@@ -340,10 +344,15 @@ fn explain_stop(server: Program<'_>, unit: &Unit) -> Option<Finding> {
     let machine = server.machine;
     let is_later = |it: &Program<'_>| it.run.began_us >= server.run.began_us && !unit.is_active;
     let is_stop = |it: &Program<'_>| it.run.verb() == "stop" || it.value("now") == "true";
-    let start = last_job(machine, unit, &["start", "restart"]);
-    let stop =
-        last_job(machine, unit, &["stop", "disable", "mask"]).filter(is_stop).filter(is_later);
-    let stop = stop.filter(|stop| start.is_none_or(|it| it.run.began_us < stop.run.began_us));
+
+    // Only the first stop after a start changes anything, and none after a failure.
+    let start_us = jobs(machine, unit, &["start", "restart"]).next_back().map(|it| it.run.began_us);
+    let stops = jobs(machine, unit, &["stop", "disable", "mask"]).filter(is_stop).filter(is_later);
+    let mut stops = stops.filter(|it| Some(it.run.began_us) > start_us);
+    let had_failed = |stop: &Program<'_>| {
+        server.run.has_failed() && server.run.ended_us < Some(stop.run.began_us)
+    };
+    let stop = stops.next().filter(|it| server.has_run() && !had_failed(it));
     let reboot = machine
         .runs()
         .rfind(|it| it.run.verb() == "reboot")
@@ -364,7 +373,8 @@ fn explain_stop(server: Program<'_>, unit: &Unit) -> Option<Finding> {
             &reboot.author,
             fill("You rebooted {0}", &[&machine.name()]),
         );
-        if let Some(disable) = last_job(machine, unit, &["disable"]) {
+        let mut disables = jobs(machine, unit, &["disable"]);
+        if let Some(disable) = disables.rfind(|it| !it.run.has_found_nothing) {
             finding.blame_run(disable, fill("You disabled `{0}` on {1}", values));
         }
         finding.fix =

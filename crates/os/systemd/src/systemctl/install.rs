@@ -167,6 +167,7 @@ impl Invocation {
     async fn disable(&self, name: &str) -> Result<(), Exit> {
         let files = self.manager.files();
         let is_instance = |it: &str| it.contains('@') && names::with_instance(it, "") == name;
+        let mut has_links = false;
         for directory in search::link_directories(files).chain([ETC.into()]) {
             for entry in search::list_dir(files, &directory) {
                 let is_own = if directory == ETC {
@@ -176,8 +177,12 @@ impl Invocation {
                 };
                 if is_own {
                     self.remove_symlink(&format!("{directory}/{entry}")).await?;
+                    has_links = true;
                 }
             }
+        }
+        if !has_links {
+            self.process.note(posix::Note::FoundNothing);
         }
         Ok(())
     }

@@ -229,7 +229,14 @@ impl World {
                 proposal.copied = Some(state());
             }
         });
-        appended.into_inner().into_iter().for_each(|entry| self.follow_entry(entry));
+        for entry in appended.into_inner() {
+            self.follow_entry(entry);
+
+            // A deposed leader can append at an index that the others have committed already.
+            for member in MemberIndex::of(&self.members) {
+                self.decide_proposals(time, member, self.members[member].facts.commit);
+            }
+        }
     }
 
     /// An entry is lost once another is committed at its index, or one of a later term before it.
@@ -276,7 +283,9 @@ impl World {
             _ => WriteOrigin::Other,
         };
         let given_name = run.map(|run| run.client.operand.clone()).unwrap_or_default();
-        let mut fact = WriteFact { write, leader, origin, state: ClusterState::default() };
+        let cluster_id = self.members[leader].cluster_id;
+        let mut fact =
+            WriteFact { write, cluster_id, leader, origin, state: ClusterState::default() };
         fact.state.time_us = time;
         let facts = &mut recorder.facts;
         let is_plain = |it: &WriteFact| {

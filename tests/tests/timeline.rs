@@ -162,7 +162,7 @@ fn a_comparison_marks_different_keys_and_explains_the_clicked_side() {
         json!(in_a(&testid("why-entry")))
     ));
     lab.wait_until("A's put", || lab.id("explanation").text().contains("apple"));
-    assert_eq!(lab.state()["branch"], "A");
+    assert_eq!(lab.state()["branch"], "main");
     lab.assert_clean();
 }
 

@@ -73,14 +73,18 @@ impl Teller<'_> {
         let entry = |member, index| Mark::Entry { member, index, note: None };
         let message = |from, to, message| Mark::Message { from, to, message, is_lost: false };
         let commits = all.iter().any(|it| matches!(it.event, Event::Committed { .. }));
+        let overwrites = all.iter().any(
+            |it| matches!(&it.event, Event::Accepted { replaced, .. } if !replaced.is_empty()),
+        );
         let has_lost = all.iter().any(|it| matches!(it.event, Event::VoteRefused { .. }));
         let marks = &mut step.marks;
         match &outcome.event {
-            // The refusals on the way to a commit would cover its acknowledgements.
+            // The refusals on the way to a commit or an overwrite would cover it.
             Event::VoteRefused { .. }
             | Event::StaleMessage { .. }
             | Event::AppendRefused { .. }
-                if commits => {}
+                if commits || overwrites => {}
+            Event::EarlierTermNotCommitted { .. } if overwrites => {}
             _ if all.len() == 1 && is_sending(&outcome.event) => {
                 if let Event::Appended { entry: LogEntry { index, .. } } = outcome.event {
                     marks.push(entry(own, index));

@@ -13,12 +13,14 @@ const SEEDS: std::ops::Range<u64> = 1..21;
 const SAMPLING_STEP: usize = 20;
 
 /// Kills the leader during a put and restarts it, with console commands at each stage.
-const PLAN: [Step; 9] = [
+/// `lab why` tries to start it.
+const PLAN: [Step; 10] = [
     Run(3000),
     Exec("etcdctl put k v"),
     Exec("etcdctl --endpoints=127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379 get k"),
     KillLeader,
     Run(6000),
+    Exec("for name in m1 m2 m3; do lab why member $name; done"),
     StartVictim,
     Exec("for n in 1 2 3; do etcdctl --endpoints=127.0.0.1:22379 put k$n \"$RANDOM\"; done"),
     Exec("lab settle && etcdctl get --prefix k -w json | jq -c '.header.revision, .kvs'"),

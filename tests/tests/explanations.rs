@@ -61,11 +61,14 @@ fn a_misspelt_flag_shows_its_line_and_is_repaired_in_a_branch() {
     );
     assert_eq!(user::enter_line(&lab, "systemctl restart etcd").0, 1);
 
+    lab.exec_api("lab hold");
+    let hash = lab.trace_hash();
     lab.find(".block.failed [data-testid=why-command]").click();
     lab.id("explanation-summary").wait_for_text("The flag is called --data-dir");
     lab.id("exhibit-line").wait_for_text("--datadir");
     lab.id("exhibit-line").wait_for_text("you changed this");
     lab.id("explanation-repair").wait_for_text("systemctl daemon-reload");
+    assert_eq!(lab.trace_hash(), hash, "the trial has changed the session");
 
     lab.id("explanation-try").click();
     wait_until_closed(&lab);

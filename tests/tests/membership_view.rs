@@ -267,6 +267,44 @@ fn every_action_of_a_generated_state_does_what_its_preview_says() {
     assert!(actions > 200, "{actions}");
 }
 
+/// Each of these may stand in the way of a change, without being about the members.
+const ODDITIES: [&str; 9] = [
+    "lab disk m3 full; etcdctl put a 1",
+    "lab disk m2 slow 30ms",
+    "etcdctl user add root:pw; etcdctl user grant-role root root; etcdctl auth enable",
+    "lab latency m1 m2 20ms",
+    "lab kill m2",
+    "lab pause m3",
+    "lab cut 'm1,m2|m3'",
+    "etcdctl lease grant 600; etcdctl put b 1; etcdctl compact 2",
+    "export ETCDCTL_USER=root:pw",
+];
+
+#[test]
+fn the_recommended_steps_come_true_beside_three_oddities() {
+    for seed in test_support::sample(1..=300_u64, 20) {
+        let profile = ["3.4", "3.6", "3.7"][seed as usize % 3].into();
+        let mut run = start(SessionOptions { seed, profile, ..Default::default() }, &[]);
+        let mut left = ODDITIES.to_vec();
+        let lines = [0, 1, 2].map(|turn| {
+            let purpose = member::rng::Purpose::Workload;
+            let choice = member::rng::random_range(seed, purpose, 0, turn, 0, 9_999) as usize;
+            left.remove(choice % left.len())
+        });
+        lines.iter().for_each(|line| _ = exec(&mut run, line));
+
+        for _ in 0..3 {
+            let view = membership(&run);
+            let Some(next) = view.journey.next_forecast() else { break };
+            check_command(
+                &mut run,
+                &view.forecasts[next],
+                &format!("generated {seed}: {lines:#?}"),
+            );
+        }
+    }
+}
+
 /// A session that is changed only through the view's buttons.
 struct Clicks {
     run: InProcess,

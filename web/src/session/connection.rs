@@ -65,8 +65,8 @@ impl Connection {
         call
     }
 
-    /// Queries the shown session. `then` runs only while that session is shown.
-    pub(crate) fn ask<Q: Query>(&self, query: Q, then: impl FnOnce(Q::Report) + 'static) {
+    /// Queries the shown session. `then` runs only while that session is shown. Returns the call id.
+    pub(crate) fn ask<Q: Query>(&self, query: Q, then: impl FnOnce(Q::Report) + 'static) -> u64 {
         let call = self.next_call_id();
         self.send_query(
             call,
@@ -77,6 +77,7 @@ impl Connection {
                 }
             }),
         );
+        call
     }
 
     /// Like [`Connection::ask`], for a message that already has its call id.

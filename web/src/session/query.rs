@@ -88,6 +88,19 @@ impl Query for KeyQuery {
     }
 }
 
+impl Query for host_query::Trial {
+    /// Encoded, for the module that has written the trial.
+    type Report = Vec<u8>;
+
+    fn into_message(self, call: u64) -> ToLab {
+        ToLab::Try { call, trial: self }
+    }
+
+    fn decode(reply: FromLab) -> Option<Vec<u8>> {
+        Encoded::decode(reply)
+    }
+}
+
 impl Query for KubeQuery {
     /// Each machine's encoded reply.
     type Report = Vec<Vec<u8>>;

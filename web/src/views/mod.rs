@@ -220,6 +220,7 @@ pub(crate) fn is_about_raft(spot: &HighlightTarget) -> bool {
 struct Module {
     render: fn(ViewContext<'_>) -> Html,
     explain: fn(&why::Facts, &why_data::Question) -> why_data::Explanation,
+    judge_repair: fn(&mut why_data::Explanation, &[u8]),
 }
 
 thread_local! {
@@ -227,7 +228,13 @@ thread_local! {
 }
 
 split_point! {
-    fn load() -> Module { Module { render: inside::view::render, explain: diagnosis::explain } }
+    fn load() -> Module {
+        Module {
+            render: inside::view::render,
+            explain: diagnosis::explain,
+            judge_repair: diagnosis::judge_repair,
+        }
+    }
 }
 
 pub(crate) async fn load_explainer() -> fn(&why::Facts, &why_data::Question) -> why_data::Explanation

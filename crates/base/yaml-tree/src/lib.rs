@@ -88,6 +88,45 @@ pub fn load_first(text: &str) -> Result<(Node, Option<ScanError>), Error> {
     Ok((Node::Scalar(Scalar::new("", ScalarStyle::Plain)), None))
 }
 
+/// A scalar that is no key.
+pub struct Leaf {
+    /// The keys of the maps around it, the outermost first.
+    pub keys: Vec<String>,
+    pub text: String,
+    /// From 1.
+    pub line: usize,
+}
+
+/// The leaves of the first document, in order. Aliases are left out.
+pub fn leaves(text: &str) -> Result<Vec<Leaf>, ScanError> {
+    let mut leaves = Vec::new();
+    // For each open collection: whether it is a map, and the key that awaits a value.
+    let mut open: Vec<(bool, Option<String>)> = Vec::new();
+    for event in Parser::new_from_str(text) {
+        let (event, span) = event?;
+        match (event, open.last_mut()) {
+            (Event::Scalar(text, ..), Some((true, key @ None))) => {
+                *key = Some(text.into());
+                continue;
+            }
+            (Event::Scalar(text, ..), _) => {
+                let keys = open.iter().filter_map(|it| it.1.clone()).collect();
+                leaves.push(Leaf { keys, text: text.into(), line: span.start.line() });
+            }
+            (Event::MappingStart(..), _) => open.push((true, None)),
+            (Event::SequenceStart(..), _) => open.push((false, None)),
+            (Event::MappingEnd | Event::SequenceEnd, _) => _ = open.pop(),
+            (Event::DocumentEnd, _) => break,
+            _ => {}
+        }
+        if open.len() > MAX_DEPTH {
+            break;
+        }
+        open.last_mut().into_iter().for_each(|it| it.1 = None);
+    }
+    Ok(leaves)
+}
+
 /// The event's scalar; empty for other events.
 fn scalar_of(event: &Event<'_>) -> Scalar {
     let Event::Scalar(text, style, _, tag) = event else {

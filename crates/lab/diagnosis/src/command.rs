@@ -246,8 +246,15 @@ fn explain<'f>(draft: &mut Diagnosis<'_, 'f>, subject: Option<Subject<'f>>) {
         SubjectKind::Program(program) => Some(program),
         SubjectKind::Edit(..) => None,
     };
-    if let Some(program) = program.filter(|it| shares_line(*it)) {
-        repeat_alone(draft, program);
+    if let Some(program) = program {
+        let mut plan = draft.plan();
+        plan.verb = program.run.verb().into();
+        plan.is_server = program.name == ETCD;
+        plan.has_succeeded = !subject.has_failed;
+        plan.shares_line = shares_line(program);
+        if plan.shares_line || program.name == "systemctl" || program.name == "service" {
+            plan.retry = Some((program.machine.index, command_alone(program)));
+        }
     }
     if subject.has_failed || !draft.told.is_empty() {
         oversights::tell(draft, subject.line, program);
@@ -368,16 +375,15 @@ fn shares_line(program: Program<'_>) -> bool {
 }
 
 /// The rest of the line may have killed a member or edited a file, which must not be done twice.
-fn repeat_alone(draft: &mut Diagnosis<'_, '_>, program: Program<'_>) {
+fn command_alone(program: Program<'_>) -> String {
     let variables = program.run.env.iter().filter(|_| program.run.is_etcd_client());
     let variables = variables.map(|it| format!("{}={} ", it.name, command_line::quote(&it.value)));
-    let command = format!(
+    format!(
         "{}{} {}",
         String::from_iter(variables),
         program.name,
         command_line::join(&program.run.args)
-    );
-    draft.plan().retry = Some((program.machine.index, command));
+    )
 }
 
 /// A start or an edit was meant to give a server the settings that its files have.
@@ -392,7 +398,6 @@ fn explain_start(draft: &mut Diagnosis<'_, '_>, server: Program<'_>) {
 }
 
 fn explain_systemctl(draft: &mut Diagnosis<'_, '_>, program: Program<'_>) -> bool {
-    repeat_alone(draft, program);
     if program.run.user != "root" && program.run.code == Some(1) {
         let text = fill(
             "Only root may change services, and this ran as `{0}`",

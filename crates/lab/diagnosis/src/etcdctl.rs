@@ -34,7 +34,6 @@ pub(crate) fn explain_run<'f>(draft: &mut Diagnosis<'_, 'f>, run: &'f Run) {
         };
     }
 
-    draft.plan().adds_member = run.client.verb == "member add";
     if let Some(program) = failing {
         note_listed_member(draft, run, program);
         draft.conclude_all(clients::describe_unused_variables(program, run));
@@ -250,7 +249,7 @@ fn explain_rejection(draft: &mut Diagnosis<'_, '_>, run: &Run, program: Program<
     let text =
         fill("etcdctl itself rejected the command, and called no member: `{0}`", &[&code(error)]);
     draft.main_step(&state, text);
-    draft.tell_rule(program);
+    let has_rule = draft.tell_rule(program);
 
     let words = program.run.operands();
     if Cause::ArgumentCount.is_in(error) && words.len() > 1 {
@@ -268,5 +267,7 @@ fn explain_rejection(draft: &mut Diagnosis<'_, '_>, run: &Run, program: Program<
         draft.conclude(say("The command in `$(…)` printed nothing"));
         let findings = peers::explain_unjoined(draft.machines);
         draft.tell(findings.into_iter().map(|it| it.with_fix(None)));
+    } else if !has_rule {
+        draft.cannot_tell(say("The lab cannot tell more than that"));
     }
 }

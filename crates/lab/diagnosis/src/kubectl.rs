@@ -225,8 +225,11 @@ fn explain_answer<'f>(draft: &mut Diagnosis<'_, 'f>, run: &Run, program: Program
     };
     if !is_explained && has_failed && refusal.is_none() && unknown_resource.is_none() {
         command::quote_error(draft, program);
-    } else if !is_explained {
-        draft.tell_rule(program);
+    } else if !is_explained
+        && !draft.tell_rule(program)
+        && refusal.is_some_and(|it| it != NOT_FOUND)
+    {
+        draft.cannot_tell(say("The lab cannot tell more than that"));
     }
 }
 

@@ -4,6 +4,8 @@
 //! An answer has two parts. Its causes lie on the path of the request that was asked about, and only
 //! they get blame and a repair. Every other fault is only listed, as also wrong.
 //!
+//! [`explain`] only proposes a repair. [`judge_repair`] offers it once it has passed a trial.
+//!
 //! No typed line is searched. The shell and the programs report what ran, and crate `causes`
 //! recognises their errors.
 
@@ -24,6 +26,7 @@ mod servers;
 mod telling;
 
 use causes::{Cause, mentions};
+pub use machines::judge_repair;
 pub use output::answer;
 use primitives::{fill, texts};
 use why::draft::{Draft, Probe};
@@ -54,7 +57,7 @@ pub fn explain(facts: &Facts, question: &Question) -> Explanation {
         Question::ControlPlane => control_plane::explain(own),
         Question::Alarm => quota::explain_alarm(own),
     }
-    own.add_repair();
+    own.propose_repair();
     if !matches!(question, Question::Leader | Question::Entry { .. } | Question::Alarm) {
         own.list_as_also_wrong(servers::all_faults(&machines));
     }

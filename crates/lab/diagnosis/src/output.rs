@@ -1,24 +1,30 @@
 //! The output of `lab why`, as text or as JSON.
 
 use serde_json::{Value, json};
+use why_data::{Answer, Inquiry};
 
 use crate::{Explanation, Facts, Question};
 
-/// `words` begin with `why`, and the other arguments are encoded.
-///
-/// # Errors
-/// With the usage, in one line.
-pub fn answer(words: &[String], facts: &[u8], inspections: Vec<Vec<u8>>) -> Result<String, String> {
-    let (flags, words): (Vec<&str>, Vec<&str>) =
-        words[1..].iter().map(String::as_str).partition(|word| *word == "--json");
-    let question = Question::parse(&words)?;
-    let facts = Facts { inspections, ..primitives::decode(facts)? };
-    let explanation = crate::explain(&facts, &question);
-    Ok(if flags.is_empty() {
-        explanation.to_string()
-    } else {
-        why_data::markup::unescape(&to_json(&explanation).to_string())
-    })
+pub fn answer(inquiry: &Inquiry) -> Answer {
+    let words = inquiry.words[1..].iter().map(String::as_str);
+    let (flags, words): (Vec<&str>, Vec<&str>) = words.partition(|word| *word == "--json");
+    let explain = |question| {
+        let inspections = inquiry.inspections.clone();
+        Ok(crate::explain(&Facts { inspections, ..primitives::decode(&inquiry.facts)? }, &question))
+    };
+    let mut explanation = match Question::parse(&words).and_then(explain) {
+        Ok(explanation) => explanation,
+        Err(usage) => return Answer::Done(Err(usage)),
+    };
+
+    if let Some(report) = &inquiry.report {
+        crate::judge_repair(&mut explanation, report);
+    }
+    match explanation.proposal {
+        Some(proposal) => Answer::Needs(proposal.trial),
+        None if flags.is_empty() => Answer::Done(Ok(explanation.to_string())),
+        None => Answer::Done(Ok(why_data::markup::unescape(&to_json(&explanation).to_string()))),
+    }
 }
 
 fn to_json(explanation: &Explanation) -> Value {
@@ -52,5 +58,6 @@ fn to_json(explanation: &Explanation) -> Value {
         "repair": repair.map(|it| &it.commands),
         "retry": repair.and_then(|it| it.retry.as_ref()),
         "destroys": repair.and_then(|it| it.destroys.as_ref()).map(ToString::to_string),
+        "withheld": explanation.withheld.as_ref().map(ToString::to_string),
     })
 }

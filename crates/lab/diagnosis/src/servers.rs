@@ -20,7 +20,10 @@ pub(crate) fn explain_server(draft: &mut Diagnosis<'_, '_>, server: Program<'_>,
         if is_kubelet { diagnose_machine(server.machine) } else { diagnose_server(server) };
     // A static pod's mirror shows its manifest, so an edit that it lacks is on the path.
     let pending = || server.is_static_pod().then(|| pending::explain_pending(server));
-    if draft.tell(findings)
+    if matches!(&findings[..], [only] if only.is_bare_error && only.notes.is_empty()) {
+        draft.tell(findings);
+        return draft.cannot_tell(crate::say("The lab cannot tell more than that"));
+    } else if draft.tell(findings)
         || shows_log && draft.tell(diagnose_log(server))
         || server.is_running() && draft.tell(pending().into_iter().flatten())
     {

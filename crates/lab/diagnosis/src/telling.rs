@@ -35,9 +35,10 @@ impl<'f> Diagnosis<'_, 'f> {
         self.machines.plan.borrow_mut()
     }
 
-    pub(crate) fn add_repair(&mut self) {
-        let repair = self.machines.plan.take().assemble(self.machines, self.out.command.as_ref());
-        self.out.repair = repair.filter(|_| self.out.is_known);
+    pub(crate) fn propose_repair(&mut self) {
+        let plan = self.machines.plan.take();
+        let proposal = plan.assemble(self.machines, self.out.command.as_ref(), &self.told);
+        self.out.proposal = proposal.filter(|_| self.out.is_known);
     }
 
     /// Tells findings as causes. Returns false if there were none.

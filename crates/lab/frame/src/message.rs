@@ -170,6 +170,15 @@ pub enum ToLab {
     LockStep {
         is_on: bool,
     },
+    /// Runs a trial on a copy of the present. Answered with [`FromLab::Timeline`]: an encoded
+    /// [`host_query::TrialReport`], or nothing. Never an input.
+    Try {
+        call: u64,
+        trial: host_query::Trial,
+    },
+    CancelTrial {
+        call: u64,
+    },
 }
 
 /// A script with which a session begins, and the call under which its output comes.

@@ -1,5 +1,6 @@
 //! The host actor: a machine and its consoles. Each console runs its lines one at a time.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use actor::{Actor, HostInput, HostOptions, HostOutput, HostQuery, HostReply, Micros, Prompt};
@@ -10,6 +11,7 @@ use machine::Machine;
 use posix::{ByteString, Fd, Jq, Program, User, path};
 use proto::Profile;
 use tools::client_log::ClientLog;
+use why_data::{Answer, Inquiry};
 
 use crate::activity::ActivityLog;
 use crate::complete::{State, complete};
@@ -26,7 +28,7 @@ const MACHINE_LOST_MESSAGE: &str =
 const KILLED_STATUS: i32 = 137;
 
 /// The signature of [`diagnosis::answer`].
-type Explainer = fn(&[String], &[u8], Vec<Vec<u8>>) -> Result<String, String>;
+type Explainer = fn(&Inquiry) -> Answer;
 
 /// A console host. See [`HostInput`] and [`HostOutput`] for its inputs and outputs.
 pub struct Host {
@@ -37,6 +39,8 @@ pub struct Host {
     observer: Rc<Observer>,
     client_log: Rc<ClientLog>,
     explainer: Explainer,
+    /// The calls of `lab why` that wait for a trial.
+    inquiries: BTreeMap<u64, Inquiry>,
 }
 
 impl Drop for Host {
@@ -78,7 +82,9 @@ impl Host {
         });
         machine.kernel().extensions().add(Rc::new(downloads));
         let client_log = kernel.extensions().get_or_default::<ClientLog>();
-        let mut host = Host { options, machine, consoles, init, observer, client_log, explainer };
+        let inquiries = BTreeMap::new();
+        let mut host =
+            Host { options, machine, consoles, init, observer, client_log, explainer, inquiries };
         #[cfg(feature = "kubernetes")]
         if host.options.has_kubernetes {
             for (path, text) in kubelet::FILES {
@@ -176,6 +182,18 @@ impl Host {
         crate::control_plane::machine_report(&*self.machine.kernel(), &self.init.service_states())
     }
 
+    fn explain(&mut self, call: u64, inquiry: Inquiry) {
+        match (self.explainer)(&inquiry) {
+            Answer::Done(result) => {
+                self.machine.deliver_input(HostInput::LabReply { call, result })
+            }
+            Answer::Needs(trial) => {
+                self.inquiries.insert(call, inquiry);
+                self.machine.push_output(HostOutput::Try { call, trial });
+            }
+        }
+    }
+
     fn handle_input(&mut self, console: &Console, input: HostInput) {
         let keyboard = console.machine.keyboard();
         match input {
@@ -220,8 +238,15 @@ impl Host {
             }
             HostInput::Inspect => self.observer.push(Observation::Inspected(self.inspect())),
             HostInput::Facts { call, words, facts, inspections } => {
-                let result = (self.explainer)(&words, &facts, inspections);
-                self.machine.deliver_input(HostInput::LabReply { call, result });
+                self.explain(
+                    call,
+                    Inquiry { words, facts: facts.into(), inspections, report: None },
+                );
+            }
+            HostInput::Tried { call, report } => {
+                if let Some(inquiry) = self.inquiries.remove(&call) {
+                    self.explain(call, Inquiry { report: Some(report.into()), ..inquiry });
+                }
             }
             answer => {
                 self.observer.on_input(&answer);

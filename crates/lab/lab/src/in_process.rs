@@ -4,12 +4,12 @@ use crate::console_output::KEPT_OUTPUT_BYTES;
 use std::sync::Arc;
 
 use cluster::{Batch, HostReply, Turn, run_member};
-use host_query::Completion;
+use host_query::{Completion, Survey};
 use member::{Input, Member, MemberStatus, TokenProvider};
 use session_input::SessionLog;
 use store_report::{KeyQuery, KeyReply};
 
-use crate::{Lab, LabEvent, Micros, stepping};
+use crate::{Copier, Lab, LabEvent, Micros, stepping};
 
 pub struct InProcess {
     lab: Lab,
@@ -28,6 +28,9 @@ pub struct InProcess {
     pub(crate) delivered_message: bool,
     /// A console paused the simulation. See [`InProcess::enter`].
     pub(crate) is_paused: bool,
+    pub(crate) copier: Option<Copier>,
+    /// Those of the trials that `lab why` has asked for.
+    pub(crate) reports: Vec<bytes::Bytes>,
 }
 
 impl InProcess {
@@ -44,6 +47,8 @@ impl InProcess {
             output_bytes: 0,
             delivered_message: false,
             is_paused: false,
+            copier: crate::copies::default_copier(),
+            reports: Vec::new(),
         };
         this.process_lab_events();
         this
@@ -105,8 +110,9 @@ impl InProcess {
     /// The same with a window of at most `width_us`: 1 runs a single instant.
     pub(crate) fn run_narrow_window(&mut self, until: Micros, width_us: Micros) -> bool {
         self.process_lab_events();
-        let Some(mut window) = self.lab.plan(until, width_us) else { return false };
+        let window = self.lab.plan(until, width_us);
         self.process_lab_events();
+        let Some(mut window) = window else { return self.run_due_trials() };
         self.delivered_message = stepping::brings_message(&window);
         let mut answers = Vec::with_capacity(window.members.len());
         for batch in std::mem::take(&mut window.members) {
@@ -116,7 +122,12 @@ impl InProcess {
         self.lab.absorb(&window, answers, hosts);
         self.lab.catch_up();
         self.process_lab_events();
+        self.run_due_trials();
         true
+    }
+
+    pub(crate) fn survey(&mut self) -> Survey {
+        self.lab.survey(|actor, query| self.members[usize::from(actor)].as_ref()?.look(query))
     }
 
     fn run_batch(&mut self, batch: Batch<Input>) -> cluster::MemberAnswer {

@@ -22,6 +22,8 @@ pub(crate) struct InputLog {
     action_results: BTreeMap<u32, LineResult>,
     pub(crate) editors: EditorTexts,
     pub(crate) hidden_lines: BTreeSet<String>,
+    /// The calls of [`Lab::block_time_commands`], by the index of the next input.
+    pub(crate) time_blocks: BTreeMap<usize, bool>,
 }
 
 impl InputLog {
@@ -162,7 +164,10 @@ impl Lab {
                 self.send_to_console(began, HostInput::Upload { exec, name, content });
                 return Ok(Applied::Started(exec));
             }
-            SessionInput::Interrupt { .. } => self.send_to_console(began, HostInput::Interrupt),
+            SessionInput::Interrupt { .. } => {
+                self.trials.discard_reports();
+                self.send_to_console(began, HostInput::Interrupt);
+            }
             SessionInput::EndOfInput { .. } => self.send_to_console(began, HostInput::EndOfInput),
             SessionInput::Edited { edit, text, .. } => {
                 let text = text.clone().map(|text| text.into_bytes().into());

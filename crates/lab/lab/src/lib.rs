@@ -29,6 +29,7 @@ pub mod checkpoints;
 mod clients;
 mod console_output;
 mod consoles;
+mod copies;
 mod direct_client;
 mod editor_texts;
 mod in_process;
@@ -42,6 +43,7 @@ mod script;
 mod session;
 mod step;
 pub mod stepping;
+mod trials;
 mod typing;
 
 pub use clients::{ClientReport, OpCount, SimulatedClients};
@@ -49,6 +51,7 @@ pub use cluster::{
     ActorTrace, Batch, DiskTally, HostAnswer, InjectedBug, LabError, LabErrorKind, MemberAnswer,
     Micros, NetworkOptions, Turn, Window, WorldOptions, run_member,
 };
+pub use copies::Copier;
 pub use frame::{CommandEnd, LoadKind, Measurement};
 pub use in_process::InProcess;
 pub use inputs::Applied;
@@ -63,6 +66,7 @@ pub use session::{EPOCH_US, Lab, LabConfig, LabEvent};
 pub use session_input::{Action, ProcessAction, SessionOptions, Speed, StepTarget};
 pub use session_input::{LineResult, Moment, RecordedInput, SessionInput, SessionLog};
 pub use store_report::{KeyQuery, KeyQueryRange, KeyReply};
+pub use trials::{TrialNeed, TrialRun};
 pub use world_view::Frame;
 
 /// Makes the examples of the manual doctests.

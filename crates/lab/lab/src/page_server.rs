@@ -6,7 +6,7 @@
 use board::{COMMAND_US, Command, Refusal};
 use frame::session::{CheckpointReport, Seek};
 use frame::{CommandEnd, FromLab, LoadKind, ToLab, WorkerReport};
-use host_query::Step;
+use host_query::{Step, Trial};
 use member::history;
 use session_input::{Action, ProcessAction, SessionInput};
 use store_report::KeyQuery;
@@ -39,6 +39,10 @@ pub trait PageServer {
     fn on_inside_query(&mut self, call: u64, _: &history::inside::Query) {
         self.send(&FromLab::Timeline { call, answer: Vec::new() });
     }
+    /// A server whose session has real clients cannot copy it, and gives an empty answer.
+    fn on_try(&mut self, call: u64, _: Trial) {
+        self.send(&FromLab::Timeline { call, answer: Vec::new() });
+    }
     /// With an id, the step's beginning is recorded.
     fn on_begin_step(&mut self, call: u64, id: Option<String>, step: Step);
     fn on_evaluate_step(&mut self, call: u64);
@@ -50,8 +54,9 @@ pub trait PageServer {
             ToLab::Start { .. } => self.on_start(),
             ToLab::Resume { .. } => self.on_resume(),
             ToLab::Seek(seek) => self.on_seek(seek),
-            // No message is dispatched during a seek, so it has already ended.
-            ToLab::CancelSeek => {}
+            // No message is dispatched during a seek or a trial, so that has already ended.
+            ToLab::CancelSeek | ToLab::CancelTrial { .. } => {}
+            ToLab::Try { call, trial } => self.on_try(call, trial),
             ToLab::WantFrame { at_rest } => self.on_want_frame(at_rest),
             ToLab::Input { call, input } => _ = self.handle_input(call, input),
             ToLab::StopAt { time_us } => self.on_stop_at(time_us),

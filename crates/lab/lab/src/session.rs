@@ -21,6 +21,7 @@ use crate::consoles::{ConsoleId, ConsoleTracker};
 use crate::direct_client::{DirectClient, DirectCommand};
 use crate::inputs::InputLog;
 use crate::machines::{self, Machine};
+use crate::trials::TrialRequests;
 use crate::{Micros, PutLoad};
 
 /// Unix time of virtual time zero: 2026-01-01T00:00:00Z.
@@ -28,7 +29,7 @@ pub const EPOCH_US: Micros = 1_767_225_600_000_000;
 /// The machine that `client` refers to: the first one, whatever its name.
 pub(crate) const CLIENT: u16 = 0;
 /// Maximum local consoles per machine.
-const LOCAL_CONSOLES_MAX: u16 = 16;
+pub(crate) const LOCAL_CONSOLES_MAX: u16 = 16;
 /// Cluster token of the default cluster, as in the recorded transcripts.
 const TOKEN: &str = "etcd-lab";
 
@@ -122,6 +123,7 @@ pub struct Lab {
     first_leader_us: Option<Micros>,
     /// The current step of a drill or lesson.
     pub(crate) step: Option<crate::step::StepState>,
+    pub(crate) trials: TrialRequests,
 }
 
 /// The settings of a session, including those that the page does not offer.
@@ -204,6 +206,7 @@ impl Lab {
             events: Vec::new(),
             first_leader_us: None,
             step: None,
+            trials: TrialRequests::default(),
             options,
         };
         if !has_machines {
@@ -325,8 +328,13 @@ impl Lab {
     }
 
     /// Builds the next window (see [`World::plan`]). The caller runs its members' batches.
+    /// There is none while [a trial is due](Lab::due_trial).
     pub fn plan(&mut self, limit: Micros, width_us: Micros) -> Option<Window> {
-        let window = self.world.plan(limit, width_us);
+        let trial_us = self.deliver_reports(limit);
+        let window = self.world.plan(trial_us.unwrap_or(limit), width_us);
+        if let Some(due_us) = trial_us.filter(|_| window.is_none()) {
+            self.world.idle_until(due_us);
+        }
         self.process_notices();
         window
     }
@@ -382,6 +390,9 @@ impl Lab {
                 WorldEvent::Ended { actor } => self.events.push(LabEvent::MemberEnded { actor }),
                 WorldEvent::Time(action) => self.events.push(LabEvent::Time(action)),
                 WorldEvent::Console(output) => self.handle_host_output(output),
+                WorldEvent::Trial { host, call, trial, due_us } => {
+                    self.trials.push(host, call, trial, due_us);
+                }
             }
         }
     }
@@ -486,9 +497,14 @@ impl Lab {
 
     /// Answers a query of crate `timeline`.
     pub fn ask_timeline(&self, question: &[u8]) -> Vec<u8> {
-        if primitives::decode(question) != Ok(timeline::Query::Diagnosis) {
-            return self.world.ask_timeline(question);
+        match primitives::decode(question) {
+            Ok(timeline::Query::Diagnosis) => self.diagnosis_facts(),
+            _ => self.world.ask_timeline(question),
         }
+    }
+
+    /// The encoded facts, with the machines' inspections.
+    pub(crate) fn diagnosis_facts(&self) -> Vec<u8> {
         let inspect = |machine: &Machine| match machine.console.ask(HostQuery::Inspect) {
             HostReply::Inspection(inspection) => inspection,
             _ => Vec::new(),

@@ -13,6 +13,7 @@ impl Lab {
     /// Sets whether `lab run` and `lab step` last until their moment, for a runner that cannot
     /// pause. Otherwise they return at once, with a [`LabEvent::Time`](crate::LabEvent::Time).
     pub fn block_time_commands(&mut self, blocks: bool) {
+        self.inputs.time_blocks.insert(self.record().len(), blocks);
         self.world.block_time_commands(blocks.then_some(STEP_US_MAX));
     }
 }

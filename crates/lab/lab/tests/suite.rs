@@ -16,6 +16,7 @@ mod received;
 mod rust_api;
 mod terminal;
 mod tls;
+mod trials;
 mod typing;
 
 /// As in `etcd-lab`.

@@ -84,7 +84,8 @@ impl Script {
                 Box::new(Host::new(HostOptions { terminal: false, ..it }))
             },
         );
-        let session = InProcess::new(lab.expect("good options"));
+        let mut session = InProcess::new(lab.expect("good options"));
+        session.set_copier(None);
         let mut run = Run { session, times_ms: Vec::new(), outcome: String::new() };
         run.session.run_to_first_leader(LINE_US).expect("a first leader");
         assert_eq!(run.exec("source start.sh; sleep 1").0, 0);

@@ -7,6 +7,8 @@ use test_support::{sampling_offset, sampling_step};
 use crate::support::{etcd_lab, lessons_dir, run};
 
 const SAMPLING_STEP: usize = 34;
+/// Every fourth mistake gives more than 300 pairs.
+const CROWDED_STEP: usize = 4;
 
 fn assert_mostly_sufficient(answers: &[&Value], count_min: usize, percent_min: usize) {
     let sufficient = answers.iter().filter(|it| it["grade"] == "sufficient").count();
@@ -33,6 +35,11 @@ fn most_mistakes_get_their_cause_and_none_a_false_answer() {
             answers.iter().partition(|it| it["oddity"].is_string());
         assert_mostly_sufficient(&alone, 1_000, 90);
         assert_mostly_sufficient(&pairs, 1_000, 90);
+
+        let options = ["--oddities=3".into(), format!("--every={CROWDED_STEP}")];
+        let mut command = etcd_lab(&["lessons", "mistakes", "--pairs"]);
+        let (code, text, _) = run(command.args(options).arg(lessons_dir()));
+        assert_eq!(code, 0, "{text}");
     }
     // One day has about 36 mistakes, each twice, so its share varies by more than ten points.
     let day = |it: &&Value| it["number"].as_u64().expect("a number") % SAMPLING_STEP as u64;

@@ -17,6 +17,18 @@ fn a_script_comes_from_an_argument_a_file_or_standard_input() {
 }
 
 #[test]
+fn a_repair_is_tried_alike_in_a_fork_and_in_a_replay() {
+    let dir = TempDir::new("trial");
+    dir.write("key", "a");
+    let script =
+        "set -e; lab run 3s; lab kill m1; ! etcdctl get $(cat key) 2> /dev/null; lab why; lab why";
+    let mut command = etcd_lab(&["sh", "-c", script, "--copy-in", "key"]);
+    let forked = run(command.current_dir(&dir.0));
+    assert_eq!(forked.1.matches("To repair it:").count(), 2, "{forked:?}");
+    assert_eq!(run(command.env("ETCD_LAB_NO_FORK", "1")), forked);
+}
+
+#[test]
 fn every_byte_value_passes_through_unchanged() {
     let bytes: Vec<u8> = (0..=255).cycle().take(200_000).collect();
     let dir = TempDir::new("bytes");

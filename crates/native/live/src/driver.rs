@@ -105,6 +105,8 @@ impl Driver {
         })?;
         lab.world_mut().serve_outside();
         let mut cluster = InProcess::new(lab);
+        // Real clients cannot be replayed.
+        cluster.set_copier(None);
         tokens.iter().for_each(|provider| cluster.set_token_provider(provider.clone()));
         cluster.run_until(boot_us);
         while !cluster.lab().world().is_settled(None) {

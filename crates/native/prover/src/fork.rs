@@ -3,8 +3,12 @@
 //! A session holds futures and cannot be cloned. It does no I/O and has no threads, so `fork` copies
 //! it faithfully.
 
+use std::rc::Rc;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use bytes::Bytes;
+use host_query::Trial;
+use lab::{Copier, InProcess};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -17,6 +21,14 @@ const REPLAY_VARIABLE: &str = "ETCD_LAB_NO_FORK";
 pub fn postpone() -> MutexGuard<'static, ()> {
     static FORKING: Mutex<()> = Mutex::new(());
     FORKING.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Runs a session's trials in a child process, or else with `replay`.
+pub(crate) fn copier(replay: impl Fn(&InProcess, &Trial) -> Option<Bytes> + 'static) -> Copier {
+    Rc::new(move |session, trial| {
+        let report = output_of_child(|| session.undergo(trial).into());
+        report.map(Bytes::from).or_else(|| replay(session, trial))
+    })
 }
 
 /// Returns what `check` finds in a child process.

@@ -269,6 +269,7 @@ impl Machine {
             | HostInput::Withdraw { .. }
             | HostInput::EndOfInput
             | HostInput::Facts { .. }
+            | HostInput::Tried { .. }
             | HostInput::Inspect
             | HostInput::At { .. } => {}
         }

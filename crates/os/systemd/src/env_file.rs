@@ -4,7 +4,7 @@
 use std::str::Chars;
 
 /// The assignments in order. Their names may be invalid.
-pub(crate) fn parse(text: &str) -> Vec<(String, String)> {
+pub fn parse(text: &str) -> Vec<(String, String)> {
     let mut all = Vec::new();
     let mut chars = text.chars();
     let mut name = String::new();

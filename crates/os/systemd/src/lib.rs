@@ -27,11 +27,14 @@ mod wrappers;
 
 use posix::{Files, OptionError, Options, Process, ProcessEnd, Program, ToolResult};
 
+pub use env_file::parse as parse_env_file;
 pub use init::Init;
 pub use manager::report::{
     Service, StartCommand, is_active, is_scheduled, service_of, starts_at_boot, unit_of,
     unit_reports,
 };
+pub use unit_file::assignments as parse_unit_file;
+pub use words::split as split_words;
 
 const PIPE_BYTES: usize = 64 << 10;
 

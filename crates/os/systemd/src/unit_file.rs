@@ -62,6 +62,16 @@ pub(crate) fn parse(bytes: &[u8], sections: &[&'static str]) -> Vec<(usize, Line
     all
 }
 
+/// The key and the value of each setting of a service, after the number of its last line.
+pub fn assignments(text: &str) -> Vec<(usize, String, String)> {
+    let lines = parse(text.as_bytes(), &["Unit", "Service", "Install"]).into_iter();
+    let assignment = |(number, line)| match line {
+        Line::Setting { key, value, .. } => Some((number, key, value)),
+        _ => None,
+    };
+    lines.filter_map(assignment).collect()
+}
+
 /// Drops comments and joins continued lines. A line continues only if its very last character is a
 /// backslash that is not itself escaped.
 fn logical_lines(bytes: &[u8]) -> Vec<(usize, Vec<u8>)> {

@@ -61,7 +61,7 @@ fn unescape(text: &str) -> Option<(char, &str)> {
 }
 
 /// Splits a list at blanks outside quotes.
-pub(crate) fn split(mut text: &str) -> Vec<String> {
+pub fn split(mut text: &str) -> Vec<String> {
     std::iter::from_fn(|| extract_first_word(&mut text, false)).map(|word| word.text).collect()
 }
 

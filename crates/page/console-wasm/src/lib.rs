@@ -18,6 +18,7 @@ use std::cell::RefCell;
 use actor::{Actor, Console, ConsoleTurn, HostInput, HostOptions, Micros};
 use host::Host;
 use wasm_bindgen::prelude::wasm_bindgen;
+use why_data::Answer;
 
 #[cfg(target_arch = "wasm32")]
 #[global_allocator]
@@ -58,9 +59,10 @@ pub fn console_init(options: &[u8]) {
     console_error_panic_hook::set_once();
     let options: HostOptions =
         primitives::decode(options).expect("the lab of this very build wrote it");
-    let mut host = Host::with_explainer(options, |words, facts, inspections| {
-        let request = primitives::encode(&(words, facts, inspections));
-        primitives::decode(&call_module("why", &request).ok_or("the explanation has failed")?)?
+    let mut host = Host::with_explainer(options, |inquiry| {
+        let reply = call_module("why", &primitives::encode(inquiry));
+        let answer = reply.and_then(|bytes| primitives::decode(&bytes).ok());
+        answer.unwrap_or_else(|| Answer::Done(Err("the explanation has failed".into())))
     });
     host.set_jq(std::rc::Rc::new(move |request| {
         primitives::decode(&call_module("jq", &primitives::encode(request)).ok_or(JQ_TRAPPED)?)

@@ -123,6 +123,10 @@ impl Conductor {
         let Phase::Checkpoint { id } = std::mem::replace(&mut self.phase, Phase::Idle) else {
             unreachable!("a checkpoint that was not requested")
         };
+        if id == crate::trials::ORIGINAL {
+            self.enter_trial(is_complete);
+            return hooks::later(0.0);
+        }
         let cache = &mut self.control.cache;
         if !is_complete {
             cache.index.remove(id);

@@ -20,7 +20,7 @@ use cluster::{HostAnswer, MemberAnswer, Turn, Window, WorldOptions};
 use frame::{FromLab, WorkerReport};
 use lab::answers::Answers;
 use lab::checkpoints::Lineage;
-use lab::{Lab, Micros, stepping};
+use lab::{Lab, Micros, TrialRun, stepping};
 use member::{Input, MemberStatus};
 use session_input::{SessionOptions, StepTarget};
 use store_report::{KeyQuery, KeyReply};
@@ -143,6 +143,8 @@ pub(crate) struct Conductor {
     pub(crate) load_benchmark: Option<LoadBenchmark>,
     pub(crate) barrier_benchmark: Option<BarrierBenchmark>,
     pub(crate) startup: StartupState,
+    /// While this is there, `lab` and the instances are a copy.
+    pub(crate) trial_run: Option<TrialRun>,
 }
 
 impl Conductor {
@@ -192,6 +194,7 @@ impl Conductor {
             load_benchmark: None,
             barrier_benchmark: None,
             startup: StartupState::Done,
+            trial_run: None,
         };
         conductor.handle_lab_events();
         Ok(conductor)
@@ -362,6 +365,9 @@ impl Conductor {
         let before = self.lab.now();
         let facts_before = self.step.is_some().then(|| stepping::facts(self.lab.world()));
         self.lab.absorb(&window, answers, hosts);
+        if self.trial_run.is_some() {
+            return;
+        }
         self.dirty = true;
         if let (Some((step_kind, _)), Some(facts)) = (self.step, facts_before) {
             let now = stepping::facts(self.lab.world());
@@ -374,12 +380,13 @@ impl Conductor {
         self.answers.check_health(|port| lab.world().is_settled(port));
     }
 
-    /// Starts the next window up to `limit`. Returns false if no event is due by then.
+    /// Starts the next window up to `limit`. Returns false if no event and no trial is due by then.
     pub(crate) fn run_window(&mut self, limit: Micros, width_us: Micros) -> bool {
         let window = self.lab.plan(limit, width_us);
         // Processes that start or end at this instant need their instances first.
         self.handle_lab_events();
         window.map(|window| self.dispatch_window(window)).is_some()
+            || self.lab.due_trial().is_some()
     }
 
     /// Runs a window's batches: at once in local instances, else until the workers answer.

@@ -4,7 +4,7 @@
 use cluster::HostReply;
 use frame::session::{CheckpointReport, Seek};
 use frame::{FromLab, LoadKind, Measurement, ToLab, WorkerReport};
-use host_query::{Completion, Step};
+use host_query::{Completion, Step, Trial};
 use lab::answers::Answers;
 use lab::page_server::PageServer;
 use lab::stepping::STEP_US_MAX;
@@ -67,6 +67,7 @@ impl Conductor {
     pub(crate) fn receive_message(&mut self, message: ToLab) {
         match message {
             ToLab::CancelSeek => self.cancel_seek(),
+            ToLab::CancelTrial { call } => self.cancel_trial(call),
             message => self.control.inbox.push_back(message),
         }
         self.run_event_loop();
@@ -79,11 +80,13 @@ impl Conductor {
         let mut now_ms = started_ms;
         while self.is_idle() {
             self.handle_lab_events();
-            if self.machine_has_trapped.get() {
-                return self.wait_for_seek();
-            }
-            if !self.checkpoint_if_due(now_ms) && !self.run_next_task(now_ms) {
-                return;
+            if !self.advance_trial() {
+                if self.machine_has_trapped.get() {
+                    return self.wait_for_seek();
+                }
+                if !self.checkpoint_if_due(now_ms) && !self.run_next_task(now_ms) {
+                    return;
+                }
             }
             if self.is_idle() {
                 now_ms = hooks::now_ms();
@@ -210,6 +213,7 @@ impl Conductor {
             | ToLab::Input { .. }
             | ToLab::Complete { .. }
             | ToLab::ProvePuzzle { .. }
+            | ToLab::Try { .. }
             | ToLab::Step { .. }
             | ToLab::NamedStep { .. } => remote_console::is_loading(),
             _ => false,
@@ -523,6 +527,10 @@ impl PageServer for Conductor {
 
     fn on_inside_query(&mut self, call: u64, query: &store_report::mvcc::inside::Query) {
         self.request_inside(call, query);
+    }
+
+    fn on_try(&mut self, call: u64, trial: Trial) {
+        self.begin_trial(Some(call), trial);
     }
 
     fn on_begin_step(&mut self, call: u64, id: Option<String>, step: Step) {

@@ -137,9 +137,11 @@ impl Conductor {
     /// Updates instances and pending replies for process and console events.
     pub(crate) fn handle_lab_events(&mut self) {
         for event in self.lab.take_events() {
+            self.trial_run.iter_mut().for_each(|run| run.observe(&event));
             match event {
                 LabEvent::MemberStarted { actor } => self.start_member(actor),
                 LabEvent::MemberEnded { actor } => self.end_member(actor),
+                _ if self.trial_run.is_some() => {}
                 LabEvent::Time(_) if self.is_seeking() => {}
                 LabEvent::Time(action) => self.handle_time_action(None, &action),
                 LabEvent::Output { exec, stderr, text, .. } => {

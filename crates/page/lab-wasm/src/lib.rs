@@ -25,6 +25,7 @@ mod remote_console;
 mod seek;
 mod startup;
 mod transcript;
+mod trials;
 
 use wasm_bindgen::prelude::wasm_bindgen;
 

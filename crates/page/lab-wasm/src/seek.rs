@@ -20,6 +20,7 @@ use crate::hooks;
 use crate::inputs::replayed_call_id;
 use crate::lock_step::LockStep;
 use crate::startup::StartupState;
+use crate::trials::ActiveTrial;
 
 /// The wall time between two progress reports, and before the first.
 const PROGRESS_MS: f64 = 150.0;
@@ -46,6 +47,7 @@ pub(crate) struct ControlState {
     pub(crate) is_live: bool,
     pub(crate) cache: CheckpointCache,
     seeking: Option<ActiveSeek>,
+    pub(crate) trial: Option<ActiveTrial>,
 }
 
 /// A seek that is under way.
@@ -100,11 +102,15 @@ impl Conductor {
         }
     }
 
-    /// Continues a seek in the memory of its checkpoint.
+    /// Continues a seek or a trial in the memory of its checkpoint.
     pub(crate) fn resume_after_restore(&mut self, control: ControlState) {
         self.control = control;
         (self.phase, self.members_are_local) = (Phase::Idle, true);
-        self.forget_calls();
+        if self.control.trial.is_some() {
+            self.resume_original()
+        } else {
+            self.forget_calls()
+        }
         self.run_event_loop();
     }
 
@@ -118,6 +124,10 @@ impl Conductor {
 
     /// Ends the seek at the present moment.
     pub(crate) fn cancel_seek(&mut self) {
+        // The time and the inputs of a trial's copy are not the session's.
+        if self.trial_run.is_some() {
+            return self.control.inbox.push_back(ToLab::CancelSeek);
+        }
         let present = self.position().moment;
         if let Some(seeking) = &mut self.control.seeking {
             seeking.to = present;

@@ -5,8 +5,6 @@
 #[path = "../../jq-wasm/src/exports.rs"]
 pub mod exports;
 
-fn run(
-    (words, facts, inspections): (Vec<String>, Vec<u8>, Vec<Vec<u8>>),
-) -> Result<String, String> {
-    diagnosis::answer(&words, &facts, inspections)
+fn run(inquiry: why_data::Inquiry) -> why_data::Answer {
+    diagnosis::answer(&inquiry)
 }

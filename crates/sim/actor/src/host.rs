@@ -286,6 +286,8 @@ pub enum HostInput {
     Inspect,
     /// Removes the waiting entry of `exec`, because the user has moved to another console.
     Withdraw { exec: u64 },
+    /// Answer to [`HostOutput::Try`]: an encoded [`host_query::TrialReport`], or nothing.
+    Tried { call: u64, report: Bytes },
 }
 
 /// An output of a host.
@@ -374,4 +376,6 @@ pub enum HostOutput {
     Echo { exec: u64, is_on: bool },
     /// A command has read this line of the entry `exec` without echo. It is only an observation.
     HiddenLine { exec: u64, line: String },
+    /// The answer to this call of [`HostInput::Facts`] needs a trial on a copy of the session.
+    Try { call: u64, trial: host_query::Trial },
 }

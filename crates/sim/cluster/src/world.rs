@@ -133,6 +133,8 @@ pub enum WorldEvent {
     Time(Action),
     /// A console's output or request ([`HostOutput::Print`] and the console variants after it).
     Console(HostOutput),
+    /// A host asks for a trial on a copy of the world as it is at `due_us`.
+    Trial { host: u16, call: u64, trial: host_query::Trial, due_us: Micros },
 }
 
 pub struct World {

@@ -11,6 +11,7 @@ mod observation;
 mod services;
 mod step;
 mod tip;
+mod trial;
 
 pub use completion::*;
 pub use drill::*;
@@ -20,3 +21,4 @@ pub use observation::*;
 pub use services::*;
 pub use step::*;
 pub use tip::*;
+pub use trial::*;

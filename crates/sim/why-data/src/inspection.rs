@@ -70,6 +70,8 @@ pub struct File {
     pub mode: u32,
     /// Empty for a long or a binary file, and for a PEM file.
     pub text: String,
+    /// What its text sets, in order. `None` if it has a syntax error.
+    pub settings: Option<Vec<Setting>>,
     /// Those of a PEM file or a kubeconfig.
     pub certificates: Vec<Certificate>,
     /// For a private key, a hash of its public key.
@@ -78,6 +80,26 @@ pub struct File {
     pub data: Option<u64>,
     /// It is a bbolt database, without the hash that ends a snapshot.
     pub is_bare_database: bool,
+}
+
+impl File {
+    /// The last one wins.
+    pub fn setting(&self, name: &str) -> Option<&Setting> {
+        self.settings.as_ref()?.iter().rfind(|it| it.name == name)
+    }
+}
+
+/// A flag, a variable, or a key of a unit or a configuration file.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Setting {
+    /// A flag has no hyphens in front, and one of etcd's variables has the name of its flag.
+    pub name: String,
+    /// Without quotes, and with its variables unexpanded. For a unit's command, its program.
+    pub value: String,
+    /// From 1.
+    pub line: usize,
+    /// The part of that line from its name to the end of its value.
+    pub written: String,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -6,11 +6,13 @@
 pub mod inspection;
 pub mod markup;
 mod message;
+mod repair;
 
 use std::fmt::{self, Display};
 
 pub use message::{Message, format_range};
 use primitives::{Micros, Sentence, fill};
+pub use repair::{Answer, Inquiry, Proposal, Repair};
 use timeline::facts::{ClusterState, Link, MemberIndex, TypedLine};
 use timeline::sequence::ProcessState;
 
@@ -79,7 +81,11 @@ pub struct Explanation {
     pub check: Option<Check>,
     /// The line that it is about.
     pub command: Option<TypedLine>,
+    /// Its trial turns it into `repair` or `withheld`.
+    pub proposal: Option<Proposal>,
     pub repair: Option<Repair>,
+    /// Why the proposed repair is not offered.
+    pub withheld: Option<Sentence>,
     /// Other faults, which have not caused this result. They get no blame and no repair.
     pub also_wrong: Vec<Sentence>,
     /// The members' names, by index.
@@ -112,17 +118,6 @@ pub struct Check {
     pub command: String,
     /// With `{0}` for the command.
     pub text: Sentence,
-}
-
-/// The commands that would undo the cause. The lab never runs them unasked.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Repair {
-    /// For the console at which the user is.
-    pub commands: Vec<String>,
-    /// The failed command, corrected if the mistake is in it.
-    pub retry: Option<String>,
-    /// What it would cost on a real cluster.
-    pub destroys: Option<Sentence>,
 }
 
 /// What a step shows in place of the members: the way of a request, and the files that matter.
@@ -419,6 +414,7 @@ impl Explanation {
             commands.iter().chain(corrected).try_for_each(|command| writeln!(f, "  {command}"))?;
             destroys.iter().try_for_each(|text| writeln!(f, "{text}."))?;
         }
+        self.withheld.iter().try_for_each(|text| writeln!(f, "\n{text}."))?;
 
         if !self.also_wrong.is_empty() {
             writeln!(f, "\nAlso wrong:")?;

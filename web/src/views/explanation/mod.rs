@@ -18,6 +18,7 @@ use crate::widgets::save_picture::render_picture_menu;
 use crate::widgets::text::render_code_spans;
 use crate::widgets::{ByIdentity, render_if, use_watch};
 use draw::Step;
+use frame::ToLab;
 use gloo::timers::callback::Timeout;
 use gloo::utils::document;
 use std::rc::Rc;
@@ -85,6 +86,26 @@ fn use_focus(node: &NodeRef, is_guided: bool) {
     });
 }
 
+/// The explanation, with its repair once that has been tried. Closing it cancels the trial.
+#[hook]
+fn use_trial(session: &SessionHandle, explanation: &Rc<Explanation>) -> Rc<Explanation> {
+    let judged = use_state(|| Rc::clone(explanation));
+    use_watch((), (session.clone(), judged.clone()), |(), (session, judged)| {
+        let trial = judged.proposal.as_ref().map(|it| it.trial.clone());
+        let call = trial.map(|trial| {
+            session.connection().ask(trial, move |report| {
+                let mut explanation = Explanation::clone(&judged);
+                MODULE.get().iter().for_each(|it| (it.judge_repair)(&mut explanation, &report));
+                judged.set(Rc::new(explanation));
+            })
+        });
+        move || {
+            call.iter().for_each(|&call| session.connection().send(&ToLab::CancelTrial { call }))
+        }
+    });
+    Rc::clone(&judged)
+}
+
 #[component]
 fn ExplanationPanes(props: &Props) -> Html {
     let explanation = use_memo((), |()| {
@@ -97,6 +118,7 @@ fn ExplanationPanes(props: &Props) -> Html {
         explanation
     });
     let replay = use_memo((), |()| props.session.state().replay_of(&explanation));
+    let explanation = use_trial(&props.session, &explanation);
     let shown = use_state_eq(|| 0);
     let is_guided = props.guided_step.is_some();
     let steps = use_memo(current_language(), |language| replay.steps(language));
@@ -199,7 +221,17 @@ fn render_answer(explanation: &Explanation, steps: &[Step<()>], player: &Player)
         <>
             { render_outcome(explanation) }
             <ol class="player-steps">{ player.render_steps(steps, Listing::Titles, time) }</ol>
-            { for explanation.repair.iter().map(render_repair) }
+            <div aria-live="polite">
+                if explanation.proposal.is_some() {
+                    <p class="explanation-check" data-testid="explanation-trying">
+                        { say("Trying a repair on a copy of this session…") }
+                    </p>
+                }
+                { for explanation.repair.iter().map(render_repair) }
+                { for explanation.withheld.iter().map(|it| html! {
+                    <p class="explanation-check" data-testid="explanation-withheld">{ render_sentence(it, ".") }</p>
+                }) }
+            </div>
             if !explanation.also_wrong.is_empty() {
                 <div class="explanation-also" data-testid="explanation-also-wrong">
                     <b>{ say("Also wrong:") }</b>

@@ -53,7 +53,6 @@ pub(crate) fn explain_client(client: Program<'_>) -> Option<Finding> {
         let routes = super::routes::explain_routes(client, &super::routes::ETCDCTL_FLAGS);
         for next in tls::explain_key_pairs(client).into_iter().chain(routes) {
             finding.notes.extend([next.text].into_iter().chain(next.notes));
-            finding.fix = None;
         }
     }
     Some(finding.with_error(error).behind(client.name, LinkState::Fails))
@@ -328,7 +327,7 @@ fn explain_used_dir(client: Program<'_>) -> Option<Finding> {
             return Some(finding);
         }
     }
-    let old = (1..).map(|at| format!("{dir}.old{at}")).find(|it| machine.file(it).is_none())?;
+    let old = machine.unused_path(&format!("{dir}.old"));
     Some(finding.with_fix(Some(Fix::on(machine, format!("mv {} {}", quote(&dir), quote(&old))))))
 }
 

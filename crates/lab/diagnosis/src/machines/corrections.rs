@@ -6,10 +6,9 @@ use timeline::facts::TypedLine;
 
 use super::files::{Line, file_name, numbered_lines};
 use super::finding::Restart;
-use super::program::{Spot, Starter, flag};
+use super::program::{Spot, Starter};
 use super::repair::quote;
 use super::{ETCD, Fix, KUBELET, Program};
-use crate::say;
 
 impl<'m> Program<'m> {
     /// Gives a setting another value, and starts the program with it.
@@ -130,18 +129,10 @@ impl<'m> Program<'m> {
 
     /// Corrects the line that started it, so that it has root's permissions.
     pub(crate) fn run_as_root(self) -> Option<Fix> {
-        // Without `sudo`, it would get the shell's variables, and etcdctl refuses those whose flag it has.
-        let mut variables = self.sudo().into_iter().flat_map(|it| &it.run.env);
-        let has_flag =
-            |name: &str| self.run.args.iter().any(|it| it.starts_with(&flag(&name.to_lowercase())));
-        if variables.any(|it| it.name.strip_prefix("ETCDCTL_").is_some_and(has_flag)) {
-            return None;
+        match self.sudo() {
+            Some(_) => self.remove_sudo(),
+            None => self.surround("sudo -E ".into(), String::new()),
         }
-        let fix = self.sudo().map_or_else(
-            || self.surround("sudo -E ".into(), String::new()),
-            |_| self.remove_sudo(),
-        )?;
-        Some(fix.destroying(say("It runs the command as root")))
     }
 
     /// Another command with the connection settings of this run of etcdctl.

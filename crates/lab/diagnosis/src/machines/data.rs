@@ -151,8 +151,7 @@ pub(super) fn use_dir(server: Program<'_>, dir: &str) -> Option<Fix> {
     let user = &server.run.user;
     let is_foreign = machine.files.iter().any(|it| is_within(&it.path, dir) && it.owner != *user)
         && user != "root";
-    // Other users cannot get through root's home directory.
-    (!is_temporary(dir) && (user == "root" || !is_within(dir, "/root"))).then_some(())?;
+    (!is_temporary(dir)).then_some(())?;
     let chown = if is_foreign {
         Fix::on(machine, format!("chown -R {} {}", quote(user), quote(dir)))
     } else {
@@ -355,9 +354,7 @@ pub(crate) fn explain_empty_start(server: Program<'_>) -> Option<Finding> {
         finding.notes.push(say("No restore has written that directory"));
     }
 
-    let destroys = say("The writes since the empty start are no longer served");
-    finding.fix =
-        finding.fix.map(|it| it.and(restart_clients(server.machine.all)).destroying(destroys));
+    finding.fix = finding.fix.map(|it| it.and(restart_clients(server.machine.all)));
     Some(finding.with_probe(Probe::REVISION))
 }
 

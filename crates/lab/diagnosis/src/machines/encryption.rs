@@ -45,11 +45,11 @@ impl<'m> Config<'m> {
 
     fn blame(&self, mut finding: Finding) -> Finding {
         let Program { machine, run, .. } = self.server;
-        let edit = machine.last_edit(&self.path, run.began_us, &|text| Some(text.into()));
+        let edit = machine.last_edit(&self.path, run.began_us, &|file| Some(file.text.clone()));
         if let Some(it) = edit {
             it.blame(&mut finding);
         }
-        let changed = edit.and_then(|it| Some(lines_only_in(it.after, it.before?)));
+        let changed = edit.and_then(|it| Some(lines_only_in(&it.after.text, &it.before?.text)));
         for line in changed.into_iter().flatten().take(4) {
             finding.show(machine, &self.path, line, LineNote::Changed);
         }

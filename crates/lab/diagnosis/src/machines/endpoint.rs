@@ -264,9 +264,6 @@ impl<'m> Route<'m, '_> {
         if added.is_secure == Some(true) {
             self.add_handshake(finding, server, host);
         }
-        if self.url.is_secure.is_some_and(|it| Some(it) != added.is_secure) {
-            finding.fix = None;
-        }
     }
 
     fn client_end(&self) -> End<'_> {

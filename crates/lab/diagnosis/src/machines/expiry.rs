@@ -99,8 +99,7 @@ impl End<'_> {
         };
         let kubeconfig =
             machine.file(KUBECONFIG).and_then(leaf).filter(|it| !is_valid_on(judge, it));
-        let copy = Fix::on(machine, format!("cp {ADMIN_CONF} {KUBECONFIG}"))
-            .destroying(fill("It overwrites `{0}`", &[&KUBECONFIG]));
+        let copy = Fix::on(machine, format!("cp {ADMIN_CONF} {KUBECONFIG}"));
 
         // The nodes of one cluster got their certificates at about the same time.
         let has_expired_too = |other: &Machine<'_>| {

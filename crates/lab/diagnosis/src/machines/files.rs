@@ -16,8 +16,8 @@ pub(super) struct Edit<'m> {
     pub(super) machine: Machine<'m>,
     pub(super) change: &'m Change,
     /// `None` if it created the file.
-    pub(super) before: Option<&'m str>,
-    pub(super) after: &'m str,
+    pub(super) before: Option<&'m File>,
+    pub(super) after: &'m File,
 }
 
 /// A line of a file. Its number counts from 1.
@@ -146,7 +146,7 @@ impl<'m> Machine<'m> {
         self,
         path: &str,
         until_us: Micros,
-        extract: &dyn Fn(&str) -> Option<String>,
+        extract: &dyn Fn(&File) -> Option<String>,
     ) -> Option<Edit<'m>> {
         self.follow_edit(path, until_us, extract, COPIES_MAX)
     }
@@ -155,7 +155,7 @@ impl<'m> Machine<'m> {
         self,
         path: &str,
         until_us: Micros,
-        extract: &dyn Fn(&str) -> Option<String>,
+        extract: &dyn Fn(&File) -> Option<String>,
         copies_left: u8,
     ) -> Option<Edit<'m>> {
         // A file that was away for a while is compared with what it was before.
@@ -164,27 +164,27 @@ impl<'m> Machine<'m> {
         for Version { change, after } in
             self.history(path).into_iter().filter(|it| it.change.time_us <= until_us)
         {
-            previous = change.before.as_ref().map(|it| &*it.text).or(previous);
+            previous = change.before.as_ref().or(previous);
             edits.extend(after.map(|after| Edit {
                 machine: self,
                 change,
                 before: previous,
-                after: &after.text,
+                after,
             }));
         }
         let edit = edits
             .into_iter()
-            .rfind(|it| it.before.is_none_or(|text| extract(text) != extract(it.after)))?;
+            .rfind(|it| it.before.is_none_or(|file| extract(file) != extract(it.after)))?;
 
         let time_us = edit.change.time_us;
         let is_source = |machine: Machine<'_>, other: &Change| {
             (machine.index, &*other.path) != (self.index, path)
                 && other.time_us < time_us
                 && (machine.index == self.index || other.author != edit.change.author)
-                && machine.text_at(&other.path, time_us - 1) == edit.after
+                && machine.text_at(&other.path, time_us - 1) == edit.after.text
         };
         let sources =
-            self.all.iter().filter(|_| copies_left > 0 && !edit.after.is_empty()).flat_map(
+            self.all.iter().filter(|_| copies_left > 0 && !edit.after.text.is_empty()).flat_map(
                 |machine| {
                     let change =
                         machine.inspection().changes.iter().rfind(|it| is_source(machine, it))?;
@@ -193,7 +193,7 @@ impl<'m> Machine<'m> {
             );
         let is_origin = |it: &Edit<'_>| {
             it.before
-                .is_some_and(|text| edit.before.is_none_or(|own| extract(own) == extract(text)))
+                .is_some_and(|file| edit.before.is_none_or(|own| extract(own) == extract(file)))
         };
         Some(sources.filter(is_origin).max_by_key(|it| it.change.time_us).unwrap_or(edit))
     }
@@ -206,8 +206,8 @@ impl<'m> Machine<'m> {
         time_us: Micros,
         line: Line<'_>,
     ) -> Option<Edit<'m>> {
-        let edit = self.last_edit(path, time_us, &|text| {
-            Some(text.lines().filter(|it| *it == line.text).count().to_string())
+        let edit = self.last_edit(path, time_us, &|file| {
+            Some(file.text.lines().filter(|it| *it == line.text).count().to_string())
         });
         let is_changed = edit.is_some_and(|it| it.before.is_some());
         finding.show(
@@ -233,14 +233,14 @@ impl Edit<'_> {
     /// The commands that take it back in a file, or with `only` just its change of that line. `None`
     /// if later changes are in the way.
     pub(super) fn undo(&self, machine: Machine<'_>, path: &str, only: Option<&str>) -> Option<Fix> {
-        let before = self.before?;
+        let [before, after] = [self.before?, self.after].map(|it| &*it.text);
         let present = &machine.file(path)?.text;
         let find = |Line { number, text: line }| {
             let matches = numbered_lines(present).filter(|it| it.text == line);
             matches.min_by_key(|it| it.number.abs_diff(number)).map(|it| it.number)
         };
-        let added = lines_only_in(self.after, before);
-        let removed = lines_only_in(before, self.after);
+        let added = lines_only_in(after, before);
+        let removed = lines_only_in(before, after);
         // A file that was overwritten cannot be put together again line by line.
         let is_repeated = |at: usize| removed[..at].iter().any(|it| it.text == removed[at].text);
         (removed.len() <= UNDONE_LINES_MAX && !(0..removed.len()).any(is_repeated)).then_some(())?;
@@ -253,7 +253,7 @@ impl Edit<'_> {
                     .filter(|it| it.contains("--") || it.starts_with("Exec")),
             )
         };
-        (kept(before, &removed) == kept(self.after, &added)).then_some(())?;
+        (kept(before, &removed) == kept(after, &added)).then_some(())?;
         let is_wanted = |line: &str| only.is_none_or(|only| only == line);
 
         // Later lines go first, so that the numbers of the others stay valid.
@@ -276,8 +276,7 @@ impl Edit<'_> {
             }
         }
         commands.sort_by_key(|(number, _)| *number);
-        let fix = commands.into_iter().rev().map(|(_, fix)| fix).reduce(Fix::and)?;
-        Some(fix.destroying(fill("It takes back your change of `{0}`", &[&code(path)])))
+        commands.into_iter().rev().map(|(_, fix)| fix).reduce(Fix::and)
     }
 }
 

@@ -29,6 +29,8 @@ pub(crate) struct Finding {
     pub(crate) is_plain_stop: bool,
     /// Its causes and notes say enough, so the summary leaves out its text.
     pub(crate) is_implied: bool,
+    /// It only repeats the program's error.
+    pub(crate) is_bare_error: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -48,7 +50,6 @@ pub(crate) struct Fix {
     pub(super) corrections: Vec<(TypedLine, command_line::Change)>,
     /// They follow the commands of all fixes.
     pub(super) restarts: Vec<(HostId, Restart)>,
-    pub(super) destroys: Vec<Sentence>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -101,11 +102,6 @@ impl Fix {
         self.commands.extend(later.commands);
         self.corrections.extend(later.corrections);
         self.restarts.extend(later.restarts);
-        later.destroys.into_iter().fold(self, Fix::destroying)
-    }
-
-    pub(crate) fn destroying(mut self, text: Sentence) -> Fix {
-        self.destroys.extend(Some(text).filter(|it| !self.destroys.contains(it)));
         self
     }
 }

@@ -198,10 +198,8 @@ pub(crate) fn explain_stored_list(server: Program<'_>) -> Vec<Finding> {
     let has_changed = all.facts.writes.iter().any(|it| {
         matches!(it.write.kind, WriteKind::MemberAdd { .. } | WriteKind::MemberRemove { .. })
     });
-    let is_forced = server.earlier().chain([server]).any(|it| {
-        it.run.args.iter().any(|it| it.contains("force-new"))
-            || it.run.env.iter().any(|it| it.name.contains("FORCE_NEW"))
-    });
+    let is_forced =
+        server.earlier().chain([server]).any(|it| it.value("force-new-cluster") == "true");
     let listed = initial_cluster(server).len();
 
     if listed > known.peers.len()
@@ -267,7 +265,7 @@ pub(super) fn explain_loopback_peer(server: Program<'_>) -> Option<Finding> {
     finding.notes.extend((!has_quorum).then(|| {
         say("That command needs a quorum, which the cluster lacks now. First start this member once with `--force-new-cluster`")
     }));
-    Some(finding.with_fix(ask_cluster(all, at, &update).filter(|_| has_quorum)))
+    Some(finding.with_fix(ask_cluster(all, at, &update)))
 }
 
 /// A member is in a cluster without the members that it is meant to be with.

@@ -51,23 +51,12 @@ pub(super) fn rejoin(server: Program<'_>, member: MemberIndex) -> Option<Fix> {
         .or(cluster.peers.iter().find(|it| it.name == name || !it.has_joined));
     let others = Vec::from_iter(cluster.peers.iter().filter(|it| Some(*it) != entry));
 
-    // Its keys may be the only copy, and a forced start of another member would remove it again.
+    // A forced start of another member would remove it again, and a change needs a leader.
     let all = machine.all;
-    let has_own_keys = server.member().is_some_and(|own| {
-        all.known(own).keys > 0 && all.state(own).cluster_id != all.state(member).cluster_id
-    });
     let is_forced =
         all.running_members().filter_map(|at| all.member_program(at)).any(Program::is_forced);
-    (!has_own_keys && !is_forced).then_some(())?;
-
-    let is_up = |it: &Peer| it.listener.is_some_and(|at| facts.now.members[at].id == it.id);
-    // With another member down, etcd refuses the change, or the change could cost the quorum.
-    let has_leader =
-        facts.now.members[member].leader != 0 && others.len() > cluster.peers.len() / 2;
     let is_added = entry.is_some_and(|it| !it.has_joined && own_entry(server, cluster).is_some());
-    (others.iter().all(|it| it.has_joined)
-        && (is_added || has_leader && others.iter().all(|it| is_up(it))))
-    .then_some(())?;
+    (!is_forced && (is_added || all.state(member).leader != 0)).then_some(())?;
 
     // A running etcd would start again by itself, with its old data, in the middle of the change.
     let mut fix = Fix::default();
@@ -76,13 +65,14 @@ pub(super) fn rejoin(server: Program<'_>, member: MemberIndex) -> Option<Fix> {
         || dir.data.is_some()
         || server.is_running();
     let path = server.manifest_path();
+    let parked = machine.unused_path("/root/etcd.yaml");
     let park = |from: &str, to: &str| Fix::on(machine, format!("mv {} {}", quote(from), quote(to)));
     match server.starter {
         Starter::Unit(unit) => {
             fix = fix.and(Fix::on(machine, format!("systemctl stop {}", unit.name)))
         }
         Starter::Kubelet => {
-            fix = fix.and(park(&path, "/root/etcd.yaml")).and(Fix::at_console("sleep 10".into()))
+            fix = fix.and(park(&path, &parked)).and(Fix::at_console("sleep 10".into()))
         }
         Starter::Shell if server.is_running() => return None,
         Starter::Shell => {}
@@ -107,15 +97,8 @@ pub(super) fn rejoin(server: Program<'_>, member: MemberIndex) -> Option<Fix> {
     }
 
     if has_data {
-        let mut old = format!("{}/member.old", dir.path);
-        while machine.file(&old).is_some() {
-            old += "1";
-        }
-        let text = fill(
-            "The member's present data moves to `{0}`, and it gets the cluster's data instead",
-            &[&code(&old)],
-        );
-        fix = fix.and(park(&quote(&format!("{}/member", dir.path)), &quote(&old))).destroying(text);
+        let data = format!("{}/member", dir.path);
+        fix = fix.and(park(&data, &machine.unused_path(&format!("{data}.old"))));
     }
 
     // A joining member checks its `--initial-cluster` against the list that it fetches.
@@ -133,11 +116,8 @@ pub(super) fn rejoin(server: Program<'_>, member: MemberIndex) -> Option<Fix> {
         edits = edits.and(server.set("initial-cluster-state", "existing")?);
     }
     if matches!(server.starter, Starter::Kubelet) {
-        edits
-            .commands
-            .iter_mut()
-            .for_each(|it| it.text = it.text.replace(&path, "/root/etcd.yaml"));
-        edits = edits.and(park("/root/etcd.yaml", &path));
+        edits.commands.iter_mut().for_each(|it| it.text = it.text.replace(&path, &parked));
+        edits = edits.and(park(&parked, &path));
     }
     Some(fix.and(edits))
 }
@@ -311,14 +291,10 @@ fn explain_own_entry(server: Program<'_>) -> Option<Finding> {
         ));
     }
     // The other members must find a listener at the new URL.
-    let is_heard = wrong != "initial-advertise-peer-urls" || fits_machine(&value);
-    if !is_heard {
+    if wrong == "initial-advertise-peer-urls" && !fits_machine(&value) {
         finding.notes.push(say("`--listen-peer-urls` needs that address too"));
     }
 
-    // Members that have started with the same wrong list are in another cluster by now.
-    let has_same_list = |it: Program<'_>| it.is_running() && it.value(wrong) == server.value(wrong);
-    let is_shared = wrong == "initial-cluster" && server.machine.all.runs().any(has_same_list);
     // A start with other wrong entries would store them.
     let others = pairs.iter().filter(|it| it.name != name).filter_map(|it| Url::parse(it.url));
     let unknown =
@@ -330,7 +306,7 @@ fn explain_own_entry(server: Program<'_>) -> Option<Finding> {
         ));
     }
     let fix = Some(value)
-        .filter(|it| !it.is_empty() && is_heard && !is_shared && unknown.is_empty())
+        .filter(|it| !it.is_empty() && unknown.is_empty())
         .and_then(|value| server.set(wrong, &value));
     Some(finding.with_fix(fix))
 }

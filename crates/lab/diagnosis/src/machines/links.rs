@@ -41,9 +41,6 @@ pub(super) fn explain_links(server: Program<'_>) -> Vec<Finding> {
     let mut restarts = server.restart();
     for other in peer_servers(server).into_iter().filter(|it| !it.is_running()) {
         restarts = restarts.and(other.restart());
-        if !other.has_run() || other.run.failure.is_some() {
-            findings.iter_mut().for_each(|it| it.fix = None);
-        }
     }
     if let Some(last) = findings.last_mut() {
         last.fix = last.fix.take().map(|it| it.and(restarts));

@@ -30,6 +30,7 @@ pub(crate) mod services;
 mod settings;
 mod starts;
 pub(crate) mod tls;
+mod trial;
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::ops::Deref;
@@ -44,6 +45,7 @@ use world_view::kubernetes::storage::{KeyEvent, Lookup};
 pub(crate) use finding::{Finding, Fix};
 pub(crate) use program::{API_SERVER, ETCD, KUBELET, Program};
 pub(crate) use repair::Plan;
+pub use trial::judge_repair;
 
 use why_data::inspection::{Author, Execution, Inspection, ShellLine};
 

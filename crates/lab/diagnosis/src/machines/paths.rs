@@ -348,8 +348,6 @@ fn explain_unmounted(
     let mount =
         format!(r"/^    volumeMounts:/a\    - {{name: {name}, mountPath: {dir}, readOnly: true}}");
     let volume = format!(r"/^  volumes:/a\  - {{name: {name}, hostPath: {{path: {dir}}}}}");
-    let has_volume =
-        program.machine.text_at(&manifest, u64::MAX).contains(&format!("name: {name}\n"));
     let fix = [volume, mount]
         .map(|script| program.machine.sed(&manifest, &script))
         .into_iter()
@@ -358,7 +356,7 @@ fn explain_unmounted(
         .with_note(say(
             "A static pod needs an entry under both `volumes` and `volumeMounts` for it",
         ))
-        .with_fix(fix.filter(|_| !has_volume).map(|fix| fix.and(program.restart_after_edit())))
+        .with_fix(fix.map(|fix| fix.and(program.restart_after_edit())))
 }
 
 /// Ignores groups, so it is asked only about an access that was refused.

@@ -199,16 +199,6 @@ pub(crate) fn explain_down_with_peers(server: Program<'_>) -> Vec<Finding> {
                 && cluster_of(server).is_some();
         findings.extend(if is_joining { Vec::new() } else { explain_stopped_peers(server) });
     }
-
-    // A member of a new cluster waits for a quorum, and no repair starts the others for the first time.
-    let others = listed_servers(server);
-    let absent = others.iter().filter(|it| it.is_none_or(|it| !it.has_run())).count();
-    if server.last_working().is_none()
-        && server.run.served_as.is_none()
-        && 2 * absent > others.len()
-    {
-        findings.iter_mut().for_each(|it| it.fix = None);
-    }
     findings
 }
 
@@ -474,7 +464,7 @@ impl Entry<'_> {
         let advertised = quote(server.value("initial-advertise-peer-urls"));
         let update = format!("member update {:x} --peer-urls={advertised}", peer.id);
         let is_listed_member = server.member().is_some_and(|it| all.state(it).id == peer.id);
-        let fix = ask_cluster(all, at, &update).filter(|_| is_listed_member && self.has_leader());
+        let fix = ask_cluster(all, at, &update).filter(|_| is_listed_member);
         self.wrong_url(text).with_fix(fix)
     }
 
@@ -552,10 +542,7 @@ pub(crate) fn explain_peer_tls(server: Program<'_>, other: MemberIndex) -> Vec<F
             let mut finding = Finding::new(&url.authority(), LinkState::Rejected, text);
             listener.blame_setting(&mut finding, PEER_URLS);
             finding.notes.push(say("A peer URL changes with `etcdctl member update`, one member at a time, and not with the flags"));
-            let text =
-                fill("It takes back your change of `{0}`", &[&super::program::flag(PEER_URLS)]);
-            findings
-                .push(finding.with_fix(listener.revert(PEER_URLS).map(|it| it.destroying(text))));
+            findings.push(finding.with_fix(listener.revert(PEER_URLS)));
         } else if listens_securely {
             findings.extend(tls::explain_key_pairs(listener));
             findings.extend(tls::explain_handshake(client, server, url.host, &|_| None));

@@ -33,7 +33,8 @@ pub(super) fn explain_shadow(server: Program<'_>) -> Option<Finding> {
     for line in lines_only_in(machine.text_at(loser, u64::MAX), winning) {
         finding.show(machine, loser, line, LineNote::Ignored);
     }
-    let fix = Fix::on(machine, format!("mv {} /root/", quote(winner)));
+    let parked = machine.unused_path(&format!("/root/{}", file_name(winner)));
+    let fix = Fix::on(machine, format!("mv {} {}", quote(winner), quote(&parked)));
     Some(finding.with_fix(Some(fix.and(Fix::restart(machine, Restart::Manifest)))))
 }
 
@@ -71,7 +72,7 @@ pub(super) fn explain_pending_edit(server: Program<'_>) -> Option<Finding> {
     let lines = added.iter().chain(&removed).map(|it| it.text);
     let first = lines.min_by_key(|it| !it.contains("--") && !it.contains("ETCD_"))?;
     if let Some(edit) =
-        machine.last_edit(&path, u64::MAX, &|text| Some(text.contains(first).to_string()))
+        machine.last_edit(&path, u64::MAX, &|file| Some(file.text.contains(first).to_string()))
     {
         edit.blame(&mut finding);
     }

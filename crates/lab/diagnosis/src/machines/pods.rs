@@ -17,7 +17,6 @@ pub(super) fn explain_pod(server: Program<'_>) -> Vec<Finding> {
         lost_data_dir(server).zip(findings.last_mut()).filter(|_| !server.run.has_failed())
     {
         last.notes.push(fill("Its data is no longer in `{0}`", &[&code(dir)]));
-        last.fix = None;
     }
     findings
 }

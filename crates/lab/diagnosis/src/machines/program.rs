@@ -5,10 +5,10 @@ use std::sync::LazyLock;
 use primitives::Micros;
 use timeline::facts::{MemberIndex, TypedLine};
 use why_data::inspection::{
-    Author, Change, Execution, File, Manifest, Mount, ShellLine, Unit, UnitResult,
+    Author, Change, Execution, File, Manifest, Mount, Setting, ShellLine, Unit, UnitResult,
 };
 
-use super::files::{Edit, Line, absolute, is_within, numbered_lines};
+use super::files::{Edit, Line, absolute, is_within};
 use super::{Finding, Machine};
 use crate::{LineNote, code, fill, mentions, texts};
 
@@ -52,47 +52,6 @@ pub(super) struct Spot<'m> {
 pub(super) struct SettingEdit<'m> {
     pub(super) edit: Edit<'m>,
     pub(super) old_value: Option<&'m str>,
-}
-
-/// Finds a flag, its variable, its key in a configuration file, or a setting of a unit. The last wins.
-fn find_setting<'t>(text: &'t str, name: &str) -> Option<Spot<'t>> {
-    let variable = format!("ETCD_{}=", name.to_uppercase().replace('-', "_"));
-    let forms = [format!("--{name}"), variable, format!("{name}:"), format!("{name}=")];
-    let is_manifest = text.contains("kind: Pod");
-    numbered_lines(text).rev().find_map(|Line { number, text: line }| {
-        let (at, form) = forms.iter().enumerate().find_map(|(kind, form)| {
-            let at = line.match_indices(form).map(|(at, _)| at).find(|at| match kind {
-                0 => {
-                    !line[at + form.len()..].starts_with(|c: char| c.is_alphanumeric() || c == '-')
-                }
-                1 => true,
-                // A manifest's own fields, such as a volume's `name`, are not settings.
-                _ if is_manifest => false,
-                _ => line[..*at].trim().is_empty(),
-            });
-            Some((at?, form))
-        })?;
-
-        // A flag without a value is followed by the next flag, or by the end of its line.
-        let rest = &line[at + form.len()..];
-        let value = rest.strip_prefix('=').unwrap_or(rest.trim_start());
-        let is_switch = form.starts_with('-')
-            && !rest.starts_with('=')
-            && (value.starts_with(['-', '\\']) || value.is_empty());
-        let length = if is_switch {
-            0
-        } else {
-            rest.len() - value.len() + value.find(' ').unwrap_or(value.len())
-        };
-        let written = &line[at..at + form.len() + length];
-        let value = if is_switch { "" } else { value.split(' ').next().unwrap_or_default() };
-        Some(Spot {
-            path: String::new(),
-            line: Line { number, text: line },
-            written,
-            value: value.trim_matches(['"', '\'']),
-        })
-    })
 }
 
 impl<'m> Machine<'m> {
@@ -394,8 +353,10 @@ impl<'m> Program<'m> {
 
     pub(super) fn find(self, name: &str, time_us: &dyn Fn(&str) -> Micros) -> Option<Spot<'m>> {
         self.config_files().into_iter().rev().find_map(|path| {
-            let spot = find_setting(self.machine.text_at(&path, time_us(&path)), name)?;
-            Some(Spot { path, ..spot })
+            let file = self.machine.file_at(&path, time_us(&path))?;
+            let Setting { line: number, written, value, .. } = file.setting(name)?;
+            let line = Line { number: *number, text: file.text.lines().nth(number - 1)? };
+            Some(Spot { path, line, written, value })
         })
     }
 
@@ -406,8 +367,13 @@ impl<'m> Program<'m> {
 
     /// The change that gave a setting its value, or removed it.
     pub(super) fn setting_edit(self, name: &str) -> Option<SettingEdit<'m>> {
-        let extract = |text: &str| find_setting(text, name).map(|it| it.value.to_string());
-        let files = self.spot(name).map_or_else(|| self.config_files(), |it| vec![it.path]);
+        // A version with a syntax error may already have had the value.
+        let spot = self.spot(name);
+        let extract = |file: &File| match (&file.settings, &spot) {
+            (None, Some(spot)) => file.text.contains(spot.written).then(|| spot.value.into()),
+            _ => file.setting(name).map(|it| it.value.clone()),
+        };
+        let files = spot.as_ref().map_or_else(|| self.config_files(), |it| vec![it.path.clone()]);
         let edits = files
             .iter()
             .filter_map(|path| self.machine.last_edit(path, self.read_us(path), &extract));
@@ -416,7 +382,7 @@ impl<'m> Program<'m> {
             .max_by_key(|it| it.change.time_us)?;
         Some(SettingEdit {
             edit,
-            old_value: edit.before.and_then(|text| find_setting(text, name)).map(|it| it.value),
+            old_value: edit.before.and_then(|it| it.setting(name)).map(|it| &*it.value),
         })
     }
 
@@ -457,8 +423,7 @@ impl<'m> Program<'m> {
         match (edit, self.variable(name)) {
             (Some(edit), _) if edit.before.is_some() => {
                 // The file may have the setting as a variable.
-                let [old, new] =
-                    [edit.before.unwrap_or_default(), edit.after].map(|it| find_setting(it, name));
+                let [old, new] = [edit.before, Some(edit.after)].map(|it| it?.setting(name));
                 let is_added = old.is_none();
                 let variable = new
                     .or(old)
@@ -524,27 +489,5 @@ pub(super) fn flag(name: &str) -> String {
         Some(0) => format!("{name}="),
         Some(_) => name.into(),
         None => format!("--{name}"),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_setting_is_found_in_each_of_its_spellings() {
-        for (text, written, value) in [
-            ("  --data-dir /a \\", "--data-dir /a", "/a"),
-            ("    - --data-dir=/a", "--data-dir=/a", "/a"),
-            ("ETCD_DATA_DIR=\"/a\"", "ETCD_DATA_DIR=\"/a\"", "/a"),
-            ("# data-dir: /b\ndata-dir: '/a'", "data-dir: '/a'", "/a"),
-            ("etcd --data-dir-x /b --data-dir --name a", "--data-dir", ""),
-        ] {
-            assert_eq!(
-                find_setting(text, "data-dir").map(|it| (it.written, it.value)),
-                Some((written, value)),
-                "{text}"
-            );
-        }
     }
 }

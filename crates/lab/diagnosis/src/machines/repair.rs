@@ -1,18 +1,22 @@
-//! Turns the fixes of all findings into the commands of one repair, and writes commands for them.
+//! Turns the fixes of all findings into one proposed repair, and writes commands for them.
 
 use host_query::command_line::quote_remote;
 use timeline::facts::{HostId, TypedLine};
-use why_data::Repair;
+use why_data::{Proposal, Repair};
 
 use super::files::is_within;
 use super::finding::{Command, Restart};
 use super::{Fix, Machine, Machines};
+use crate::Sentence;
 pub(super) use host_query::command_line::quote;
 
 /// A restarted member has joined its cluster after this time, and an API server is ready again.
 const UNIT_WAIT_S: u32 = 8;
 const ETCD_POD_WAIT_S: u32 = 20;
 const POD_WAIT_S: u32 = 30;
+
+/// These commands of etcdctl run until they are interrupted.
+const ENDLESS_VERBS: [&str; 4] = ["watch", "lock", "elect", "lease keep-alive"];
 
 /// The files of a package, whose next update would undo an edit.
 const PACKAGE_DIRS: [&str; 2] = ["/usr/lib", "/lib"];
@@ -28,8 +32,14 @@ pub(crate) struct Plan {
     pub(crate) skips_retry: bool,
     /// The machine and the command, if only a part of the line is to be repeated.
     pub(crate) retry: Option<(HostId, String)>,
-    /// The failed command adds a member.
-    pub(crate) adds_member: bool,
+    /// The rest of the line must not be repeated, even with a correction.
+    pub(crate) shares_line: bool,
+    /// That of the program which the question is about.
+    pub(crate) verb: String,
+    /// That program is a server.
+    pub(crate) is_server: bool,
+    /// It has succeeded, but its result is a surprise.
+    pub(crate) has_succeeded: bool,
 }
 
 impl Plan {
@@ -38,7 +48,8 @@ impl Plan {
         self,
         machines: &Machines<'_>,
         failed: Option<&TypedLine>,
-    ) -> Option<Repair> {
+        faults: &[Sentence],
+    ) -> Option<Proposal> {
         let fixes: Vec<Fix> = self.fixes.into_iter().collect::<Option<_>>()?;
         let fix = fixes.into_iter().reduce(Fix::and).filter(|_| self.is_wanted)?;
         let failed = failed.filter(|_| !self.skips_retry);
@@ -60,26 +71,39 @@ impl Plan {
             }
         }
 
-        // Members join one at a time, each with another list, which no single finding knows.
-        let additions = changes.iter().filter(|it| it.starts_with("member add")).count();
-        (additions < 2).then_some(())?;
-        let failed = failed.filter(|_| !self.adds_member || additions == 0);
-        let retry = failed.map(|it| corrected(&fix, it));
-        let is_corrected = retry.as_ref() != failed.map(|it| &it.command);
-        let part = self.retry.filter(|_| !is_corrected && failed.is_some());
-        let retry = part.map(|(machine, text)| console.line(Some(machine), text)).or(retry);
-
-        let join = |first, second| {
-            crate::say("{first}. {second}").with("first", first).with("second", second)
+        let has_added = changes.iter().any(|it| it.starts_with("member add"));
+        let failed = failed.filter(|_| !has_added || self.verb != "member add");
+        let is_corrected = failed.is_some_and(|it| corrected(&fix, it, &it.command) != it.command);
+        let retry = match (failed, self.retry) {
+            (Some(line), Some((machine, part))) if self.shares_line && is_corrected => {
+                let text = Some(corrected(&fix, line, &part)).filter(|it| *it != part)?;
+                Some(console.line(Some(machine).filter(|it| *it != console.machine.index), text))
+            }
+            (Some(_), Some((machine, part))) if !is_corrected => {
+                Some(console.line(Some(machine), part))
+            }
+            _ => failed.map(|it| corrected(&fix, it, &it.command)),
         };
-        let destroys = fix.destroys.into_iter().reduce(join);
-        (is_corrected || !commands.is_empty()).then_some(Repair { commands, retry, destroys })
+        (is_corrected || !commands.is_empty()).then_some(())?;
+
+        let repair = Repair { commands, retry, destroys: None };
+        let is_endless = self.is_server || ENDLESS_VERBS.contains(&&*self.verb);
+        let restarts = fix.restarts.iter().filter(|it| it.1 != Restart::Cluster);
+        Some(Proposal {
+            trial: super::trial::write(machines, &repair, &fix.restarts, is_endless),
+            repair,
+            restarted: restarts.map(|it| it.0).collect(),
+            faults: faults.into(),
+            needs_result: self.has_succeeded,
+            removes_member: self.verb == "member remove",
+        })
     }
 }
 
-fn corrected(fix: &Fix, line: &TypedLine) -> String {
+/// `text` is a line, or a part of it.
+fn corrected(fix: &Fix, line: &TypedLine, text: &str) -> String {
     let own = fix.corrections.iter().filter(|(own, _)| own == line);
-    own.fold(line.command.clone(), |text, (_, change)| {
+    own.fold(text.to_string(), |text, (_, change)| {
         change.candidates(&text).into_iter().next().unwrap_or(text)
     })
 }
@@ -128,7 +152,7 @@ fn restart_commands(fix: &Fix, failed: Option<&TypedLine>) -> Vec<Command> {
             // The retry starts this one.
             Restart::Line(line) if Some(&line) == failed => 0,
             Restart::Line(line) => {
-                commands.push(at_console(corrected(fix, &line)));
+                commands.push(at_console(corrected(fix, &line, &line.command)));
                 UNIT_WAIT_S
             }
         });
@@ -172,6 +196,12 @@ fn escape(text: &str, special: &str) -> String {
 }
 
 impl Machine<'_> {
+    /// A path at which nothing is, so that a move to it overwrites nothing.
+    pub(super) fn unused_path(self, path: &str) -> String {
+        let mut paths = (0..).map(|at| if at == 0 { path.into() } else { format!("{path}.{at}") });
+        paths.find(|it| self.file(it).is_none()).unwrap_or_default()
+    }
+
     /// Replaces text in one line of a file.
     pub(super) fn replace_in_line(self, path: &str, number: usize, old: &str, new: &str) -> Fix {
         self.sed(path, &format!("{number}s|{}|{}|", escape(old, r"\|[*^$"), escape(new, r"\|&")))

@@ -261,9 +261,7 @@ pub(crate) fn explain_advertised(
 
     // A member publishes its client URLs again at each start.
     let own = Url { host: &server.machine.address, ..url };
-    let is_reached = own.target(client.machine).and_then(|it| it.listener()).is_some();
-    let is_repairable = is_reached && url.is_secure == Some(false) && server.value(NAME) == text;
-    finding.fix = server.set(NAME, &own.text()).filter(|_| is_repairable);
+    finding.fix = server.set(NAME, &own.text()).filter(|_| server.value(NAME) == text);
     vec![finding.behind(&client.label(), LinkState::Fails)]
 }
 

@@ -72,26 +72,10 @@ fn explain_unit(server: Program<'_>, unit: &Unit) -> Vec<Finding> {
 
 fn explain_unstarted(server: Program<'_>, unit: &Unit) -> Finding {
     let machine = server.machine;
-    let facts = machine.all.facts;
     let mut finding =
         down(server, fill("`{0}` has not been started on {1}", &[&unit.name, &machine.name()]));
     finding.notes.extend(find_disagreement(server));
-
-    // A member of several would only wait for the others, unless they are waiting for it.
-    let is_alone = server.spot("initial-cluster").is_none_or(|it| !it.value.contains(','));
-    let address = format!("/{}:", machine.address);
-    let is_expected = facts
-        .members
-        .iter()
-        .flat_map(|it| &it.peers)
-        .flat_map(|it| &it.urls)
-        .any(|it| it.contains(&address));
-    let is_cut = facts
-        .faults
-        .iter()
-        .any(|it| it.repair.is_none() && matches!(it.kind, FaultKind::Partition { .. }));
-    finding.fix = (finding.notes.is_empty() && (is_alone || is_expected && !is_cut))
-        .then(|| server.restart());
+    finding.fix = Some(server.restart());
     finding.with_check(
         &format!("systemctl status {}", server.name),
         texts("`{0}` shows whether a service runs, and why not"),
@@ -136,12 +120,8 @@ fn note_correction(server: Program<'_>, mut findings: Vec<Finding>) -> Vec<Findi
             })
     };
     if findings.iter().any(is_corrected) || has_settings {
-        // A start with the old settings may have left data of another cluster.
-        let is_spoilt = server.run.data_dir.as_ref().is_some_and(|it| {
-            it.data.is_none() && server.machine.file(&format!("{}/member", it.path)).is_some()
-        });
         for finding in findings.iter_mut().filter(|it| is_corrected(it)) {
-            finding.fix = (!is_spoilt).then(Fix::default);
+            finding.fix = Some(Fix::default());
         }
         findings.push(Finding { causes: Vec::new(), ..pending });
     }
@@ -182,7 +162,8 @@ fn explain_masked(server: Program<'_>, unit: &Unit) -> Finding {
         fill("`{0}` on {1} is masked, or its file is empty", &[&unit.name, &machine.name()]),
     );
     let path = unit.files.first().map_or("", String::as_str);
-    if let Some(edit) = machine.last_edit(path, u64::MAX, &|text| Some(text.is_empty().to_string()))
+    if let Some(edit) =
+        machine.last_edit(path, u64::MAX, &|file| Some(file.text.is_empty().to_string()))
     {
         edit.blame(&mut finding);
     }
@@ -293,7 +274,7 @@ pub(super) fn explain_ignored_line(server: Program<'_>, unit: &Unit) -> Option<F
     finding.notes.push(fill("systemd's message: `{0}`", &[&code(problem)]));
     let pair = [previous.text, line.text].join("\n");
     if let Some(edit) = machine
-        .last_edit(path, server.read_us(path), &|text| Some(text.contains(&pair).to_string()))
+        .last_edit(path, server.read_us(path), &|file| Some(file.text.contains(&pair).to_string()))
     {
         edit.blame(&mut finding);
     }
@@ -306,8 +287,7 @@ pub(super) fn explain_ignored_line(server: Program<'_>, unit: &Unit) -> Option<F
         Vec::from_iter(breaks.iter().map(|(line, _)| format!(r"{}s/[ \\]*$/ \\/", line.number)))
             .join("; ");
     let fix = machine.sed(path, &script).and(server.restart());
-    let has_worked = server.run.invocation.is_some() || server.last_working().is_some();
-    Some(finding.with_fix((is_unchanged && has_worked).then_some(fix)))
+    Some(finding.with_fix(is_unchanged.then_some(fix)))
 }
 
 /// The directory in which a server had its data, if that is gone.
@@ -317,26 +297,14 @@ pub(super) fn lost_data_dir(server: Program<'_>) -> Option<&str> {
         .then_some(dir)
 }
 
-/// A start helps a stopped member only if it still has its data, and its place in the cluster.
+/// A start helps a stopped member only if it still has its data. One by hand would last only until the
+/// next reboot.
 fn offer_start(server: Program<'_>, finding: &mut Finding) {
-    let machine = server.machine;
     let lost = lost_data_dir(server);
-    let is_moved = explain_pending_edit(server).is_some();
-    let is_removed =
-        server.run.served_as.zip(peers::cluster_of(server)).is_some_and(|(own, at)| {
-            machine.all.facts.members[at].peers.iter().all(|it| it.id != own.id)
-        });
-    if let Some(dir) = lost.filter(|_| !is_moved) {
+    if let Some(dir) = lost.filter(|_| explain_pending_edit(server).is_none()) {
         finding.notes.push(fill("Its data is no longer in `{0}`", &[&code(dir)]));
     }
-    // A member that has been added again needs the flags of a join.
-    let mut lists = machine.all.running_members().map(|at| machine.all.known(at));
-    let has_served = server.run.served_as.is_some() || server.last_working().is_some();
-    let is_added = has_served
-        && lists.any(|it| super::joins::own_entry(server, it).is_some_and(|it| !it.has_joined));
-    // A start by hand would last only until the next reboot.
-    finding.fix = (lost.is_none() && !is_removed && !is_added && !server.is_typed())
-        .then(|| server.restart());
+    finding.fix = (lost.is_none() && !server.is_typed()).then(|| server.restart());
 }
 
 /// The unit was stopped, or did not come back after a reboot.
@@ -448,17 +416,14 @@ fn explain_timeout(server: Program<'_>) -> Vec<Finding> {
             && it.run.ended_us.is_none_or(|us| us > server.run.began_us + POD_START_US)
     };
 
-    // A start alone helps only if the members have missed each other.
-    let mut fix = Some(server.restart());
     if links.is_empty() && server.machine.all.is_first_link() {
         links = server
             .member()
             .map(|it| peers::explain_peers(server.machine.all, it))
             .unwrap_or_default();
-        fix = fix.filter(|_| !links.is_empty() && !others.iter().any(ran_meanwhile));
     }
     findings.extend(links);
-    let mut last = down(server, text).with_fix(fix);
+    let mut last = down(server, text).with_fix(Some(server.restart()));
     if !others.is_empty() && !others.iter().any(ran_meanwhile) {
         last.notes.push(say("A quorum of the members must run at the same time, so start each with `systemctl start --no-block`"));
     }

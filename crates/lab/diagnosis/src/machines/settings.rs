@@ -237,15 +237,8 @@ pub(super) fn explain_shadowed(server: Program<'_>) -> Option<Finding> {
         }
     }
 
-    // The flags alone are known to work only on the data that they have worked with.
-    let has_data = server
-        .last_working()
-        .and_then(|it| it.run.data_dir.as_ref())
-        .is_some_and(|it| machine.file(&format!("{}/member", it.path)).is_some());
-    let fix =
-        deletions.into_iter().reduce(|all, it| Some(all?.and(it?))).flatten().filter(|_| has_data);
-    let text = say("It deletes the variables, and keeps the values of the flags");
-    Some(finding.with_fix(fix.map(|it| it.and(server.restart()).destroying(text))))
+    let fix = deletions.into_iter().reduce(|all, it| Some(all?.and(it?))).flatten();
+    Some(finding.with_fix(fix.map(|it| it.and(server.restart()))))
 }
 
 fn explain_flags(server: Program<'_>) -> Finding {

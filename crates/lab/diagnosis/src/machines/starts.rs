@@ -1,6 +1,6 @@
 //! Explains why a server exited: its flags, its files, its addresses, its cluster or its data.
 
-use why_data::inspection::{DataDir, FailureKind};
+use why_data::inspection::{DataDir, FailureKind, File};
 
 use super::files::{Edit, Line, lines_only_in, numbered_lines};
 use super::joins::{explain_bootstrap, initial_cluster, own_entry, rejoin};
@@ -88,8 +88,7 @@ fn explain_outdated_failure(server: Program<'_>) -> Option<Finding> {
         "{0} failed with `{1}`. You have changed `{2}` since, but it has not been started again",
         &[&server.label(), &code(error), &code(&change.path)],
     );
-    // Without its data, a member needs more than a start.
-    Some(down(server, text).with_fix(machine.file(&change.path).map(|_| server.restart())))
+    Some(down(server, text).with_fix(Some(server.restart())))
 }
 
 /// The data is intact, so the member must not be replaced.
@@ -173,6 +172,7 @@ fn explain_error(server: Program<'_>, kind: FailureKind) -> Finding {
             }) {
                 finding.fix = blame_changed_lines(server, &mut finding, &is_named);
             }
+            finding.is_bare_error = finding.notes.is_empty() && finding.causes.is_empty();
         }
     }
     finding
@@ -262,8 +262,9 @@ pub(super) fn blame_changed_lines(
         let [added, removed] = [lines_only_in(text, good), lines_only_in(good, text)];
         let is_gone = added.len() < removed.len();
         for line in added.into_iter().chain(removed.into_iter().filter(|_| is_gone)) {
-            let count =
-                |text: &str| Some(text.lines().filter(|it| *it == line.text).count().to_string());
+            let count = |file: &File| {
+                Some(file.text.lines().filter(|it| *it == line.text).count().to_string())
+            };
             let edit = machine.last_edit(&path, time_us, &count);
             changed.extend(edit.map(|edit| ChangedLine {
                 path: path.clone(),
@@ -295,10 +296,7 @@ pub(super) fn blame_changed_lines(
     let is_one_edit = changed.iter().all(|it| std::ptr::eq(it.edit.change, edit.change));
     let undo =
         edit.undo(machine, path, Some(line.text).filter(|_| has_suspects && changed.len() == 1));
-    // The old settings worked with the old data.
-    let good_dir = machine.runs().rfind(is_good).and_then(|it| it.run.data_dir.as_ref());
-    let has_data = good_dir.is_none_or(|it| machine.file(&format!("{}/member", it.path)).is_some());
-    Some(undo.filter(|_| is_one_edit && has_data)?.and(server.restart_after_edit()))
+    Some(undo.filter(|_| is_one_edit)?.and(server.restart_after_edit()))
 }
 
 fn explain_listen(server: Program<'_>) -> Option<Finding> {

@@ -192,8 +192,7 @@ impl<'m> End<'m> {
         let program = self.program;
         program.machine.file(ADMIN_CONF).filter(|it| is_good(it))?;
         let path = program.host_path(program.value("kubeconfig"));
-        let text = fill("It overwrites `{0}`", &[&code(&path)]);
-        Some(Fix::on(program.machine, format!("cp {ADMIN_CONF} {}", quote(&path))).destroying(text))
+        Some(Fix::on(program.machine, format!("cp {ADMIN_CONF} {}", quote(&path))))
     }
 
     pub(super) fn finding(self, name: &str, text: Sentence) -> Finding {

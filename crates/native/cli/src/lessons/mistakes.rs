@@ -11,8 +11,8 @@ use crate::output::outln;
 
 pub(super) const EXAMPLES: &str = "\
 An answer is sufficient if it points at the mistake, and shallow if it claims something else. It is false
-if it blames a harmless edit, or if its repair fails, locks ssh out or loses keys unannounced. The exit
-status is 1 if an answer is false.
+if it blames a harmless edit, or if its repair fails, starts another cluster, locks ssh out or loses keys
+unannounced. The exit status is 1 if an answer is false.
 
 With --pairs, each mistake is made again in another spelling, beside an unrelated oddity. That answer is
 also false if it has a further cause, if its repair does not survive a reboot, or if a healthy command
@@ -39,6 +39,9 @@ pub(crate) struct Args {
     /// Make each mistake again, beside an unrelated oddity
     #[arg(long)]
     pairs: bool,
+    /// The number of oddities in a pair
+    #[arg(long, number(), default_value_t = 1, requires = "pairs")]
+    oddities: u64,
     /// Print every answer, and not only the false ones
     #[arg(long)]
     verbose: bool,
@@ -49,6 +52,7 @@ pub(super) fn run(args: &Args) -> Result<u8> {
     let only = args.lesson.as_deref();
     let every = args.every.max(1);
     let offset = args.offset % every;
+    let oddities = if args.pairs { args.oddities.max(1) as usize } else { 0 };
     let scenarios = course.scenarios.iter().filter_map(|it| it.variants.first());
     let is_wanted = |it: &&CompiledLesson| {
         only.is_none_or(|ids| ids.split(',').any(|id| prover::course::is_within(&it.manifest, id)))
@@ -61,7 +65,7 @@ pub(super) fn run(args: &Args) -> Result<u8> {
             made += 1;
             (made % every == offset).then_some(made)
         };
-        for result in try_procedure(compiled, args.pairs, choose).map_err(Error::msg)? {
+        for result in try_procedure(compiled, oddities, choose).map_err(Error::msg)? {
             if result["grade"] == "false" || args.verbose {
                 outln!("{result}")?;
             }
@@ -74,9 +78,10 @@ pub(super) fn run(args: &Args) -> Result<u8> {
         let count = |key: &str, value: Value| own.iter().filter(|it| it[key] == value).count();
         let grades = GRADES.map(|grade| format!("{} {grade}", count("grade", grade.into())));
         let slowest_ms = own.iter().filter_map(|it| it["answer_ms"].as_u64()).max().unwrap_or(0);
+        let withheld = own.iter().filter(|it| it["answer"]["withheld"].is_string()).count();
         if !is_twin || args.pairs {
             outln!(
-                "{} {name} made a command fail: {}; {} had a working repair; the slowest answer took {slowest_ms} ms",
+                "{} {name} made a command fail: {}; {} had a working repair, and {withheld} one that its trial withheld; the slowest answer took {slowest_ms} ms",
                 own.len(),
                 grades.join(", "),
                 count("is_repaired", true.into()),

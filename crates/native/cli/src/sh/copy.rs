@@ -57,7 +57,7 @@ impl Copies {
     pub(super) fn copy_in(&mut self, session: &Session) -> Result<()> {
         self.start_dir = session.cluster.lab().prompt(CONSOLE).1.cwd;
         for (path, bytes) in &self.inputs {
-            let written = session.host.borrow_mut().write_file(&self.resolve_path(path), bytes);
+            let written = session.write_file(&self.resolve_path(path), bytes);
             written
                 .map_err(|error| Error::msg(posix::limits::explain(error)))
                 .with_context(|| format!("--copy-in: cannot write {path} in the lab"))?;
@@ -69,7 +69,7 @@ impl Copies {
     pub(super) fn copy_out(&self, session: &Session) -> bool {
         let mut all_copied = true;
         for (path, file) in &self.outputs {
-            let copied = match session.host.borrow().read_file(&self.resolve_path(path)) {
+            let copied = match session.read_file(&self.resolve_path(path)) {
                 Ok(bytes) => std::fs::write(file, bytes)
                     .with_context(|| format!("cannot write {}", file.display())),
                 Err(error) => Err(anyhow!("cannot read {path} in the lab: {error}")),

@@ -161,7 +161,7 @@ fn run_script(session: &mut Session, script: &str, downloads: &mut Downloads) ->
 fn begin_script(session: &Session) -> Rc<Cell<Option<String>>> {
     let refusal = Rc::new(Cell::new(None));
     let reported = refusal.clone();
-    session.host.borrow_mut().begin_script(move |message| reported.set(Some(message)));
+    session.begin_script(move |message| reported.set(Some(message)));
     refusal
 }
 

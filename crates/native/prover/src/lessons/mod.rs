@@ -555,6 +555,7 @@ impl Verifier<'_> {
     /// Creates a session that is ready for the start script.
     fn boot(&self) -> Result<InProcess, String> {
         let mut session = InProcess::new(Lab::try_new(self.lesson.options.clone())?);
+        session.set_copier(Some(fork::copier(InProcess::try_on_replay)));
         let leader_us = session.run_to_first_leader(LEADER_TIMEOUT_US)?;
         session.run_until(leader_us + PUBLISH_US);
         Ok(session)

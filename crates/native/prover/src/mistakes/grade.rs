@@ -55,6 +55,13 @@ fn served_keys(session: &InProcess) -> Option<(u64, BTreeSet<String>)> {
     ))
 }
 
+/// Those of the running members.
+fn cluster_ids(session: &InProcess) -> BTreeSet<u64> {
+    let members = session.lab().frame(&session.statuses(), 0).members;
+    let running = members.iter().filter(|it| it.status == primitives::Status::Running);
+    running.map(|it| it.cluster_id).filter(|id| *id != 0).collect()
+}
+
 /// Whether the last of the lines succeeds after a reboot of all machines.
 pub(super) fn works_after_reboot(
     session: &mut InProcess,
@@ -90,15 +97,14 @@ pub(super) fn try_repair(
     reboots: bool,
 ) -> Result<bool, String> {
     let before = served_keys(session);
+    let clusters = cluster_ids(session);
     list(&answer["repair"]).for_each(|it| _ = enter(session, it.as_str().unwrap_or_default()));
 
-    // The repair may have started a second cluster beside the first.
-    let members = session.lab().frame(&session.statuses(), 0).members;
-    let still_runs = |id| {
-        members.iter().any(|it| it.cluster_id == id && it.status == primitives::Status::Running)
-    };
+    if cluster_ids(session).len() > clusters.len().max(1) {
+        return Err("the repair has started another cluster".into());
+    }
     if let Some(((old_id, before), (id, after))) = before.zip(served_keys(session))
-        && (id == old_id || !still_runs(old_id))
+        && (id == old_id || clusters.len() < 2)
         && let Some(lost) = before.difference(&after).next()
         && answer["destroys"].is_null()
     {

@@ -46,10 +46,10 @@ struct Entry {
 }
 
 /// Returns the graded answers for the mistakes that have made a command fail. `choose` returns the
-/// number of the next mistake, if it is to be made.
+/// number of the next mistake, if it is to be made. With `oddities`, each is also made beside that many.
 pub fn try_procedure(
     compiled: &CompiledLesson,
-    has_pairs: bool,
+    oddities: usize,
     mut choose: impl FnMut() -> Option<u64>,
 ) -> Result<Vec<Value>, String> {
     let Some(lesson) = compiled.lessons.first() else { return Ok(Vec::new()) };
@@ -83,10 +83,11 @@ pub fn try_procedure(
             let rest = entries[at + mistake.replaced..].iter();
             let rest = Vec::from_iter(rest.take_while(|it| it.step < entry.step + STEPS_MAX));
             let right = &entries[at..at + mistake.replaced];
-            let trial = Trial { mistake: &mistake, right, rest: &rest, machines: &machines };
-            let alone = trial.run(&mut session, None);
-            let is_paired = has_pairs && !alone.is_null();
-            let twin = is_paired.then(|| trial.run_twin(&mut session, &alone, number as usize));
+            let attempt = Attempt { mistake: &mistake, right, rest: &rest, machines: &machines };
+            let alone = attempt.run(&mut session, None);
+            let is_paired = oddities > 0 && !alone.is_null();
+            let twin = Twin { number: number as usize, oddities };
+            let twin = is_paired.then(|| attempt.run_twin(&mut session, &alone, twin));
             for mut result in [alone].into_iter().chain(twin.flatten()).filter(|it| !it.is_null()) {
                 let step = &lesson.steps[entry.step].id;
                 result["mistake"] =
@@ -167,7 +168,7 @@ fn ask(session: &mut InProcess) -> Value {
 }
 
 /// One mistake, at the place in its procedure that a session has reached.
-struct Trial<'t> {
+struct Attempt<'t> {
     mistake: &'t Mistake,
     /// The entries that the mistake replaces.
     right: &'t [Entry],
@@ -175,7 +176,7 @@ struct Trial<'t> {
     machines: &'t [&'t str],
 }
 
-impl Trial<'_> {
+impl Attempt<'_> {
     /// Null if no command fails.
     fn run(&self, session: &mut InProcess, twin: Option<Twin>) -> Value {
         let result = on_copy(|| self.make_mistake(session, twin));
@@ -183,8 +184,9 @@ impl Trial<'_> {
     }
 
     /// The result of the first twin that fails at the same entry as the mistake `alone`.
-    fn run_twin(&self, session: &mut InProcess, alone: &Value, number: usize) -> Option<Value> {
-        let mut twins = (number..number + TWINS_MAX).map(|it| self.run(session, Some(Twin(it))));
+    fn run_twin(&self, session: &mut InProcess, alone: &Value, first: Twin) -> Option<Value> {
+        let mut twins = (first.number..first.number + TWINS_MAX)
+            .map(|number| self.run(session, Some(Twin { number, ..first })));
         let mut twin =
             twins.find(|it| it["position"] == alone["position"] || it["reason"] == "a panic")?;
         let causes = |it: &Value| BTreeSet::from_iter(list(&it["causes"]).map(Value::to_string));
@@ -223,14 +225,14 @@ impl Trial<'_> {
     }
 
     fn make_mistake(&self, session: &mut InProcess, twin: Option<Twin>) -> Value {
-        let Trial { mistake, rest, machines, .. } = *self;
+        let Attempt { mistake, rest, machines, .. } = *self;
         let files = "/etc/systemd/system/etcd.service /etc/kubernetes/manifests/etcd.yaml";
         let edit = format!("for f in {files}; do [ ! -f $f ] || echo \"# {HARMLESS}\" >> $f; done");
         enter(session, &format!("for host in {}; do ssh $host '{edit}'; done", machines.join(" ")));
         let ask_healthy =
             |session: &mut InProcess| on_copy(|| ask_about_healthy_command(session, twin));
         let before = twin.and_then(|_| ask_healthy(session));
-        let oddity = twin.and_then(|it| it.add_oddity(machines, |line| enter(session, line).0));
+        let oddity = twin.map(|it| it.add_oddities(machines, |line| enter(session, line).0));
         // A procedure may have a real fault at this point, which the command then shows in both cases.
         let healthy =
             twin.and_then(|_| ask_healthy(session)).filter(|it| Some(it) != before.as_ref());
@@ -290,7 +292,7 @@ impl Trial<'_> {
 /// The blame and the repair for a command that works. Null if it gets neither.
 fn ask_about_healthy_command(session: &mut InProcess, twin: Option<Twin>) -> Value {
     let mut commands = twin::HEALTHY_COMMANDS;
-    commands.rotate_left(twin.map_or(0, |it| it.0) / 5 % twin::HEALTHY_COMMANDS.len());
+    commands.rotate_left(twin.map_or(0, |it| it.number) / 5 % twin::HEALTHY_COMMANDS.len());
     let Some(command) = commands.iter().find(|it| enter(session, it).0) else { return Value::Null };
     let answer = ask(session);
     let causes = Vec::from_iter(list(&answer["causes"]).map(|it| &it["command"]));

@@ -1,4 +1,4 @@
-//! The twin of a mistake: the same mistake in another spelling, on a cluster with an unrelated oddity.
+//! The twin of a mistake: the same mistake in another spelling, on a cluster with unrelated oddities.
 //! Its answer must have the same causes.
 
 /// Each line that sets up an oddity has this word, and no answer may blame one.
@@ -63,28 +63,30 @@ pub(super) enum Spelling {
 }
 
 #[derive(Clone, Copy)]
-pub(super) struct Twin(pub(super) usize);
+pub(super) struct Twin {
+    pub(super) number: usize,
+    pub(super) oddities: usize,
+}
 
 impl Twin {
-    /// Enters the lines of the first oddity that this cluster can have, and returns its name.
-    pub(super) fn add_oddity(
+    /// Enters the lines of the first oddities that this cluster can have, and returns their names.
+    pub(super) fn add_oddities(
         self,
         machines: &[&str],
         mut enter: impl FnMut(&str) -> bool,
-    ) -> Option<&'static str> {
-        let mut oddities =
-            ODDITIES.iter().cycle().skip(self.0 % ODDITIES.len()).take(ODDITIES.len());
-        let found = oddities.find(|(_, script)| {
+    ) -> String {
+        let all = ODDITIES.iter().cycle().skip(self.number % ODDITIES.len()).take(ODDITIES.len());
+        let added = all.filter(|(_, script)| {
             let mut hosts =
-                machines.iter().cycle().skip(self.0 % machines.len()).take(machines.len());
+                machines.iter().cycle().skip(self.number % machines.len()).take(machines.len());
             hosts.any(|host| enter(&format!("ssh {host} '{}' # {MARK}", script.concat())))
         });
-        found.map(|(name, _)| *name)
+        Vec::from_iter(added.take(self.oddities).map(|(name, _)| *name)).join(", ")
     }
 
     pub(super) fn spelling(self) -> Spelling {
         use Spelling::*;
-        [Joined, Script, Variable, Substitution, Ssh][self.0 % 5]
+        [Joined, Script, Variable, Substitution, Ssh][self.number % 5]
     }
 
     /// The lines that do the same as an entry. The last one has its effect, and differs for each `position`.

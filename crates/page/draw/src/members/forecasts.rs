@@ -5,6 +5,7 @@
 
 use primitives::{Language, Role, Status, plural, texts};
 use reconfig::{Connection, Peer, Refusal};
+use timeline::facts::FaultKind;
 use world_view::{Frame, MemberView, PeerView};
 
 use super::commands::Site;
@@ -194,12 +195,13 @@ impl Context<'_> {
             });
             chosen.map(|peer| self.remove(peer))
         };
-        all.extend(removals(false));
-        all.extend(peers.iter().filter(|it| it.learner).map(|peer| self.promote(peer, leader)));
-        all.extend(self.join());
-        all.extend((!leader.version.starts_with("3.3")).then(|| self.add(true, leader)));
-        all.push(self.add(false, leader));
-        all.extend(removals(true));
+        let mut changes = Vec::from_iter(removals(false));
+        changes.extend(peers.iter().filter(|it| it.learner).map(|peer| self.promote(peer, leader)));
+        changes.extend(self.join());
+        changes.extend((!leader.version.starts_with("3.3")).then(|| self.add(true, leader)));
+        changes.push(self.add(false, leader));
+        changes.extend(removals(true));
+        all.extend(changes.into_iter().map(|it| self.check_user(it)));
         all
     }
 
@@ -215,10 +217,13 @@ impl Context<'_> {
             Some(it) if it.can_start() => (Change::Start, self.start_command(it)?),
             Some(_) => return None,
         };
+        let is_full = change == Change::Start && member.is_some_and(|it| self.has_full_disk(it));
+        let command = if is_full { format!("lab disk {name} heal; {command}") } else { command };
         let reason = texts(match member {
             Some(it) if is_wiped(it) => {
                 "It has forgotten its log and its votes, so it must not return under its old ID. Remove it, and add a new member."
             }
+            _ if is_full => "It cannot run on a full disk, so the command first makes room.",
             None if self.site() == Site::Systemd => {
                 "The command deletes any old data on its machine. It then copies the log from the leader."
             }
@@ -236,6 +241,25 @@ impl Context<'_> {
         } else {
             forecast
         })
+    }
+
+    fn has_full_disk(&self, member: &MemberView) -> bool {
+        self.facts.faults.iter().filter(|it| it.repair.is_none()).any(|it| match it.kind {
+            FaultKind::FullDisk { member: at, .. } => self.facts.now.members[at].id == member.id,
+            _ => false,
+        })
+    }
+
+    /// With authentication, etcd refuses a change from a client that has no user and no certificate.
+    fn check_user(&self, forecast: Forecast) -> Forecast {
+        let mut variables = self.frame.hosts.iter().flat_map(|it| &it.etcdctl_env);
+        let has_user = variables.any(|it| ["ETCDCTL_USER", "ETCDCTL_CERT"].contains(&&*it.0));
+        if !why::access::is_auth_enabled(self.facts) || has_user || self.site() == Site::Kubeadm {
+            return forecast;
+        }
+        let reason =
+            texts("Authentication is on, so export ETCDCTL_USER with root's password first.");
+        self.checked(forecast, Err(("user name is empty", reason)))
     }
 
     /// On machines a firewall may be the cause, which `lab heal` leaves as it is.

@@ -361,6 +361,7 @@ impl Checkers {
             | HostInput::Sockets { .. }
             | HostInput::LabReply { .. }
             | HostInput::Facts { .. }
+            | HostInput::Tried { .. }
             | HostInput::Inspect
             | HostInput::EndOfInput
             | HostInput::Edited { .. }

@@ -380,6 +380,11 @@ impl World {
                 }
                 self.queue.push(at, None, Event::ManualCommand { words, origin: client(call) });
             }
+            // The window ends before that time, however wide it is.
+            HostOutput::Try { call, trial } => {
+                let due_us = time + self.lookahead_us();
+                self.push_notice(WorldEvent::Trial { host: host.0, call, trial, due_us });
+            }
 
             // The console belongs to the world's owner.
             HostOutput::Print { .. }

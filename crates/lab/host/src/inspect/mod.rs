@@ -1,5 +1,7 @@
 //! Collects a machine's state and history for a diagnosis by crate `diagnosis`. It only reads.
 
+mod settings;
+
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
@@ -99,6 +101,7 @@ fn describe_file(files: &dyn Files, path: &str, copy: &FileCopy) -> File {
         file.certificates.extend(files.flat_map(|pem| describe_certificates(&pem)));
     }
     file.text = text.into();
+    file.settings = settings::read(path, text);
     file
 }
 

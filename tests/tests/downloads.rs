@@ -79,7 +79,9 @@ fn each_activity_begins_without_the_modules_that_follow() {
 
     withhold("console-");
     // Between them, these scenes follow every kind of request and fault of the first story.
-    for (scene, outcome) in [(1, "Timed out"), (5, "m2: Leader"), (7, "m1: Follower")] {
+    let scenes = [(1, "Timed out"), (5, "m2: Leader")];
+    for (scene, outcome) in test_support::sample(scenes, 2).into_iter().chain([(7, "m1: Follower")])
+    {
         lab.goto(&format!("?story={scene}"));
         wait_for("[data-testid=story][data-ready=true]");
         wait_for(RETRY);

@@ -137,7 +137,7 @@ fn check_command(run: &mut InProcess, forecast: &Forecast, context: &str) {
     match forecast.outcome {
         Outcome::Refused(error) => assert!(code != 0 && output.contains(error), "{context}"),
         Outcome::NoQuorum => assert!(code == 0 && membership(run).quorum_count == 0, "{context}"),
-        Outcome::Unsafe => return,
+        Outcome::Unsafe | Outcome::Fails => return,
         Outcome::Survives(0) => assert!(code == 0 && !detail.contains("can survive"), "{context}"),
         Outcome::Survives(spare) => {
             assert!(
@@ -189,7 +189,7 @@ fn check_forecasts(profile: &str) {
                     assert!(!can_write(&mut run), "{context}: {forecast:?}");
                     continue;
                 }
-                Outcome::Unsafe => continue,
+                Outcome::Unsafe | Outcome::Fails => continue,
                 Outcome::Refused(_) => {
                     refusals += 1;
                     continue;
@@ -265,6 +265,21 @@ fn every_action_of_a_generated_state_does_what_its_preview_says() {
     }
     println!("{actions} actions");
     assert!(actions > 200, "{actions}");
+}
+
+#[test]
+fn a_start_is_recommended_only_if_it_works_in_its_trial() {
+    let scene = built_in_scene("systemd-cluster");
+    let mut run = start(scene.options.clone(), &[&scene.script, "ssh etcd-3 systemctl stop etcd"]);
+    let fails = |run: &mut InProcess| {
+        let trial = membership(run).trial().expect("a start is recommended");
+        draw::members::trial::has_failed(&run.try_on_copy(&trial))
+    };
+    assert!(!fails(&mut run));
+
+    let edit = "sed -i s/--data-dir/--datadir/ /etc/systemd/system/etcd.service";
+    assert_eq!(exec(&mut run, &format!("ssh etcd-3 '{edit}; systemctl daemon-reload'")).0, 0);
+    assert!(fails(&mut run));
 }
 
 /// Each of these may stand in the way of a change, without being about the members.

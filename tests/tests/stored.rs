@@ -13,6 +13,9 @@ use test_support::{stored_file_beside, stored_files};
 use crate::journey::{Traces, play_journey};
 use crate::puzzles::{click_move, wait_for_moves};
 
+/// `cargo xtask soak page` plays every journey.
+const JOURNEY_STEP: usize = 4;
+
 pub(crate) fn read_text(file: &Path) -> String {
     fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
 }
@@ -21,8 +24,15 @@ pub(crate) fn read_text(file: &Path) -> String {
 fn recorded_links_files_and_storage_open_whole() {
     let mut traces = Traces::new();
     let mut failed = Vec::new();
+    let mut is_sampled = test_support::sampler(JOURNEY_STEP);
     for file in stored_files("journeys.txt") {
-        for steps in read_text(&file).split("\n\n") {
+        let text = read_text(&file);
+        let journeys = Vec::from_iter(text.split("\n\n"));
+
+        // Two journeys that compare their traces take their turn together.
+        let groups =
+            journeys.chunk_by(|one, next| [one, next].iter().all(|it| it.contains("\ntrace ")));
+        for steps in groups.filter(|_| is_sampled()).flatten() {
             let play = AssertUnwindSafe(|| play_journey(&file, steps, &mut traces));
             if catch_unwind(play).is_err() {
                 failed.extend(steps.lines().next().map(String::from));

@@ -286,11 +286,12 @@ fn audit_dialogs(audit: &mut PageAudit) {
 fn every_text_is_translated_and_fits_on_a_phone() {
     let lab = LabPage::start();
     let mut audit = PageAudit { lab: &lab, problems: BTreeSet::new(), is_phone: false };
-    audit_all_states(&mut audit);
-    lab.resize(390, 844);
-    audit.is_phone = true;
-    lab.clear_storage();
-    audit_all_states(&mut audit);
+    for (width, height) in test_support::sample([(1366, 768), (390, 844)], 2) {
+        lab.resize(width, height);
+        audit.is_phone = width < height;
+        lab.clear_storage();
+        audit_all_states(&mut audit);
+    }
     let found: Vec<String> = audit.problems.into_iter().collect();
     assert!(found.is_empty(), "{} texts:\n{}", found.len(), found.join("\n"));
 }

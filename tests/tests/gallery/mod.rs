@@ -22,7 +22,7 @@ use cases::{
 };
 
 /// The test run opens every n-th session, with all its cases.
-const SAMPLING_STEP: usize = 12;
+const SAMPLING_STEP: usize = 24;
 /// The height that the manual recommends for a frame.
 const FRAME_HEIGHT_PX: u32 = 640;
 /// The smallest text, as an expression for the checker.

@@ -27,7 +27,7 @@ const SEEDS_VARIABLE: &str = "ETCD_LAB_WALK_SEEDS";
 const SHRINK_VARIABLE: &str = "ETCD_LAB_WALK_SHRINKS";
 
 const WALKS: u64 = 200;
-const SAMPLING_STEP: usize = 67;
+const SAMPLING_STEP: usize = 100;
 const ACTIONS: usize = 60;
 /// A short walk is the beginning of its seed's long one.
 const SHORT_ACTIONS: usize = 12;

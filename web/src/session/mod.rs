@@ -17,6 +17,7 @@ pub(crate) mod stable_frame;
 pub(crate) mod state;
 pub(crate) mod stored;
 pub(crate) mod timeline;
+pub(crate) mod trial;
 pub(crate) mod why_button;
 
 use world_view::MemberView;

@@ -6,9 +6,9 @@ use test_support::{sampling_offset, sampling_step};
 
 use crate::support::{etcd_lab, lessons_dir, run};
 
-const SAMPLING_STEP: usize = 34;
-/// Every fourth mistake gives more than 300 pairs.
-const CROWDED_STEP: usize = 4;
+const SAMPLING_STEP: usize = 24;
+/// Every third mistake gives more than 300 pairs.
+const CROWDED_STEP: usize = 3;
 
 fn assert_mostly_sufficient(answers: &[&Value], count_min: usize, percent_min: usize) {
     let sufficient = answers.iter().filter(|it| it["grade"] == "sufficient").count();
@@ -41,12 +41,12 @@ fn most_mistakes_get_their_cause_and_none_a_false_answer() {
         let (code, text, _) = run(command.args(options).arg(lessons_dir()));
         assert_eq!(code, 0, "{text}");
     }
-    // One day has about 36 mistakes, each twice, so its share varies by more than ten points.
+    // One day has about 50 mistakes, each twice, so its share varies by several points.
     let day = |it: &&Value| it["number"].as_u64().expect("a number") % SAMPLING_STEP as u64;
     let mut by_day = Vec::from_iter(&answers);
     by_day.sort_by_key(day);
     assert!(!by_day.is_empty());
     for share in by_day.chunk_by(|one, other| step != 1 || day(one) == day(other)) {
-        assert_mostly_sufficient(share, 55, 78);
+        assert_mostly_sufficient(share, 60, 85);
     }
 }

@@ -16,6 +16,9 @@ use crate::support::{TempDir, etcd_lab};
 
 const FILTER_VARIABLE: &str = "ETCD_LAB_PROCEDURE";
 
+/// A script with Kubernetes costs as much as ten others. `cargo xtask soak sweeps` runs all of them.
+const KUBERNETES_STEP: usize = 3;
+
 macro_rules! directories {
     ($($name:ident)*) => {
         const DIRECTORIES: &[&str] = &[$(stringify!($name)),*];
@@ -43,11 +46,19 @@ fn check_directory(directory: &str) {
     if let Ok(filter) = std::env::var(FILTER_VARIABLE) {
         scripts
             .retain(|path| path.file_name().expect("a name").to_string_lossy().contains(&filter));
+    } else {
+        let mut is_sampled = test_support::sampler(KUBERNETES_STEP);
+        scripts.retain(|path| !has_kubernetes(path) || is_sampled());
     }
     let temp = TempDir::new(&format!("procedures-{directory}"));
     let failures: Vec<String> =
         scripts.iter().filter_map(|script| check_script(script, &temp)).collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+fn has_kubernetes(script: &Path) -> bool {
+    let text = std::fs::read_to_string(script).expect("a script in UTF-8");
+    text.lines().next().is_some_and(|args| args.contains("--scene kube"))
 }
 
 /// Runs a script, and describes the difference if its output is not the expected one.

@@ -27,8 +27,8 @@ pub struct Proposal {
     pub faults: Vec<Sentence>,
     /// The command had succeeded, but has not found what it asked for.
     pub needs_result: bool,
-    /// The command is meant to end a member.
-    pub removes_member: bool,
+    /// If a member ends, that is the effect of the user's own command.
+    pub may_end_member: bool,
 }
 
 /// A call of `lab why`.

@@ -9,6 +9,7 @@ use crate::browser::language::{current_language, fill, say};
 use crate::session::diagram::WalkthroughEvent;
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::state::SessionState;
+use crate::session::trial::use_trial;
 use crate::widgets::button::button;
 use crate::widgets::figure::StepPicture;
 use crate::widgets::player::{
@@ -18,7 +19,6 @@ use crate::widgets::save_picture::render_picture_menu;
 use crate::widgets::text::render_code_spans;
 use crate::widgets::{ByIdentity, render_if, use_watch};
 use draw::Step;
-use frame::ToLab;
 use gloo::timers::callback::Timeout;
 use gloo::utils::document;
 use std::rc::Rc;
@@ -86,26 +86,6 @@ fn use_focus(node: &NodeRef, is_guided: bool) {
     });
 }
 
-/// The explanation, with its repair once that has been tried. Closing it cancels the trial.
-#[hook]
-fn use_trial(session: &SessionHandle, explanation: &Rc<Explanation>) -> Rc<Explanation> {
-    let judged = use_state(|| Rc::clone(explanation));
-    use_watch((), (session.clone(), judged.clone()), |(), (session, judged)| {
-        let trial = judged.proposal.as_ref().map(|it| it.trial.clone());
-        let call = trial.map(|trial| {
-            session.connection().ask(trial, move |report| {
-                let mut explanation = Explanation::clone(&judged);
-                MODULE.get().iter().for_each(|it| (it.judge_repair)(&mut explanation, &report));
-                judged.set(Rc::new(explanation));
-            })
-        });
-        move || {
-            call.iter().for_each(|&call| session.connection().send(&ToLab::CancelTrial { call }))
-        }
-    });
-    Rc::clone(&judged)
-}
-
 #[component]
 fn ExplanationPanes(props: &Props) -> Html {
     let explanation = use_memo((), |()| {
@@ -118,7 +98,15 @@ fn ExplanationPanes(props: &Props) -> Html {
         explanation
     });
     let replay = use_memo((), |()| props.session.state().replay_of(&explanation));
-    let explanation = use_trial(&props.session, &explanation);
+    let trial = explanation.proposal.as_ref().map(|it| it.trial.clone());
+    let report = use_trial(&props.session, [0; 3], trial);
+    let explanation = use_memo(report.is_some(), |_| {
+        let mut judged = Explanation::clone(&explanation);
+        if let Some((module, report)) = MODULE.get().zip(report) {
+            (module.judge_repair)(&mut judged, &report);
+        }
+        judged
+    });
     let shown = use_state_eq(|| 0);
     let is_guided = props.guided_step.is_some();
     let steps = use_memo(current_language(), |language| replay.steps(language));

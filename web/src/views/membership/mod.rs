@@ -6,12 +6,14 @@ use crate::browser::language::{current_language, fill, say};
 use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, use_report};
 use crate::session::query::AllFacts;
+use crate::session::trial::use_trial;
 use crate::session::why_button::render_why_button;
 use crate::widgets::extras::{Extra, render_extra, render_tools, use_extras};
 use crate::widgets::player::{Button, Command, Listing, Player, Position};
 use crate::widgets::shapes::render_shapes;
 use crate::widgets::{ByIdentity, render_if};
 use draw::Headline;
+use draw::members::trial::has_failed;
 use draw::members::{
     Card, Change, DISC_SIZE, EntryCopy, EntryStep, Forecast, JourneyStep, Membership, Outcome,
     Progress, Seat, Seats, memberships, settling_s,
@@ -88,7 +90,14 @@ fn Clusters(props: &ClustersProps) -> Html {
     let polled = use_report(session, *epoch, FACTS_SCHEDULE, Some(AllFacts));
     let none = Facts::default();
     let facts = polled.report.as_deref().filter(|_| polled.is_current).unwrap_or(&none);
-    let clusters = memberships(frame, report, facts, props.has_kubeadm, language);
+    let mut clusters = memberships(frame, report, facts, props.has_kubeadm, language);
+
+    // A start is tried again after each command, which may have repaired or broken it.
+    let trial = clusters.first().and_then(Membership::trial).filter(|_| !props.is_guided);
+    let version = [*epoch, props.input_us, session.state().branches.log().results.len() as u64];
+    if use_trial(session, version, trial).is_some_and(|report| has_failed(&report)) {
+        clusters[0].withdraw_start(language);
+    }
     let view = |(index, mut cluster): (usize, Membership)| {
         cluster.headline = cluster.headline.with_alarms(&props.alarms, language);
         if props.is_guided {
@@ -309,9 +318,9 @@ impl View<'_> {
         }
     }
 
-    /// The pointed action, unless etcd would refuse it.
+    /// The pointed action, unless it would change nothing.
     fn pointed_change(&self) -> Option<&Forecast> {
-        self.pointed.filter(|it| !matches!(it.outcome, Outcome::Refused(_)))
+        self.pointed.filter(|it| !matches!(it.outcome, Outcome::Refused(_) | Outcome::Fails))
     }
 
     fn render_card(&self, card: &Card, is_in_quorum: bool, was_promoted: bool) -> Html {
@@ -426,6 +435,7 @@ impl View<'_> {
         };
         let (warning, title) = match forecast.outcome {
             Outcome::Refused(_) => (true, say("etcd would refuse.")),
+            Outcome::Fails => (true, say("It would not stay up.")),
             Outcome::Unsafe => (true, say("This is unsafe.")),
             Outcome::NoQuorum => (true, say("The cluster would have no quorum.")),
             Outcome::Survives(_) => (forecast.change == Change::Recover, AttrValue::default()),

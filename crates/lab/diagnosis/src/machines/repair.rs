@@ -91,11 +91,11 @@ impl Plan {
         let restarts = fix.restarts.iter().filter(|it| it.1 != Restart::Cluster);
         Some(Proposal {
             trial: super::trial::write(machines, &repair, &fix.restarts, is_endless),
+            may_end_member: self.verb == "member remove" || repair.commands.is_empty(),
             repair,
             restarted: restarts.map(|it| it.0).collect(),
             faults: faults.into(),
             needs_result: self.has_succeeded,
-            removes_member: self.verb == "member remove",
         })
     }
 }

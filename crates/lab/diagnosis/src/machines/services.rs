@@ -74,35 +74,12 @@ fn explain_unstarted(server: Program<'_>, unit: &Unit) -> Finding {
     let machine = server.machine;
     let mut finding =
         down(server, fill("`{0}` has not been started on {1}", &[&unit.name, &machine.name()]));
-    finding.notes.extend(find_disagreement(server));
     finding.fix = Some(server.restart());
     finding.with_check(
         &format!("systemctl status {}", server.name),
         texts("`{0}` shows whether a service runs, and why not"),
         "",
     )
-}
-
-/// The flags of a unit's first start disagree with those of a member that is waiting for it.
-fn find_disagreement(server: Program<'_>) -> Option<crate::Sentence> {
-    let address = format!("/{}:", server.machine.address);
-    let is_waiting = |it: &Program<'_>| {
-        it.is_running()
-            && it.run.served_as.is_none()
-            && it.value("initial-cluster").contains(&address)
-    };
-    let other = server.machine.all.runs().find(is_waiting)?;
-    ["initial-cluster", "initial-cluster-token"].into_iter().find_map(|name| {
-        let own = server.spot(name).map(|it| it.value).filter(|it| !it.contains('$'))?;
-        let [ours, theirs] =
-            [own, other.value(name)].map(|it| std::collections::BTreeSet::from_iter(it.split(',')));
-        (ours != theirs).then(|| {
-            fill(
-                "It would found another cluster, because its `{0}` is `{1}`, but `{2}` on {3}",
-                &[&flag(name), &code(own), &code(other.value(name)), &other.machine.name()],
-            )
-        })
-    })
 }
 
 /// If the lines at fault have been changed since, the failure is that of the old settings.

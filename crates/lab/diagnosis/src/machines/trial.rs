@@ -13,11 +13,12 @@ use super::files::{is_within, lines_only_in};
 use super::finding::Restart;
 use super::{ETCD, Machine, Machines, Program};
 use crate::servers::{all_faults, diagnose_machine};
-use crate::{Sentence, code, fill, quote, say};
+use crate::{Sentence, code, fill, quote, say, texts};
 
 /// A server that starts before the one that it needs is started again only after a back-off.
 const BOOT_PATIENCE_S: u32 = 90;
 const NAMED_KEYS_MAX: usize = 3;
+const OVERWRITES: &str = texts("It overwrites `{0}`");
 
 /// The failed command must work after the repair, and again after a reboot of each machine whose
 /// services it restarts. `is_endless` is true for a server or a watch.
@@ -95,7 +96,17 @@ pub fn judge_repair(explanation: &mut Explanation, report: &[u8]) {
         return;
     };
     match judge(&proposal, &report, surveys) {
-        Ok(losses) => {
+        Ok(mut losses) => {
+            // kubeadm renews all of its certificates at once.
+            let overwritten = Vec::from_iter(losses.iter().filter(|it| it.template == OVERWRITES));
+            if let [first, _, _, ..] = overwritten[..] {
+                let all = fill(
+                    "It overwrites {0} files, such as `{1}`",
+                    &[&overwritten.len(), &first.values[0]],
+                );
+                losses.retain(|it| it.template != OVERWRITES);
+                losses.push(all);
+            }
             explanation.repair =
                 Some(Repair { destroys: losses.into_iter().reduce(join), ..proposal.repair });
         }
@@ -192,7 +203,7 @@ impl<'m> Tried<'m> {
         };
         let mut serving = new.running_members().filter(|at| new.state(*at).leader != 0);
         let has_lost = worked.clone().any(has_ended) || serving.any(has_evicted);
-        if has_lost && !proposal.removes_member {
+        if has_lost && !proposal.may_end_member {
             Err(say("It cost the cluster a member"))
         } else {
             Ok(())
@@ -304,7 +315,7 @@ impl<'m> Tried<'m> {
             }
             // The repair's own commands show these changes.
             "" | "sed" | "chown" | "chmod" | ETCD => Ok(None),
-            _ if is_own(before, old) => Ok(Some(fill("It overwrites `{0}`", &[&code(path)]))),
+            _ if is_own(before, old) => Ok(Some(fill(OVERWRITES, &[&code(path)]))),
             _ => Err(refuse(old)),
         }
     }
@@ -322,7 +333,7 @@ impl<'m> Tried<'m> {
             is_new && it.repair.is_none() && new.member_program(member).is_none()
         });
         if restarted.clone().filter_map(|it| it.service(ETCD)).any(is_broken)
-            || has_crashed && !proposal.removes_member
+            || has_crashed && !proposal.may_end_member
         {
             return Err(say("etcd did not become ready"));
         }

@@ -11,7 +11,7 @@ use crate::output::outln;
 
 pub(super) const EXAMPLES: &str = "\
 An answer is sufficient if it points at the mistake, and shallow if it claims something else. It is false
-if it blames a harmless edit, or if its repair fails, starts another cluster, locks ssh out or loses keys
+if it blames a harmless edit, or if its repair fails, splits the cluster, locks ssh out or loses keys
 unannounced. The exit status is 1 if an answer is false.
 
 With --pairs, each mistake is made again in another spelling, beside an unrelated oddity. That answer is

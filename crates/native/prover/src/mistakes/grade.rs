@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use lab::{InProcess, KeyQuery, KeyQueryRange};
 use serde_json::Value;
+use world_view::MemberView;
 
 use super::generate::Mistake;
 use super::{enter, on_copy, twin};
@@ -55,11 +56,15 @@ fn served_keys(session: &InProcess) -> Option<(u64, BTreeSet<String>)> {
     ))
 }
 
-/// Those of the running members.
-fn cluster_ids(session: &InProcess) -> BTreeSet<u64> {
-    let members = session.lab().frame(&session.statuses(), 0).members;
-    let running = members.iter().filter(|it| it.status == primitives::Status::Running);
-    running.map(|it| it.cluster_id).filter(|id| *id != 0).collect()
+/// The number of running members that a member of another cluster has in its list.
+fn count_strangers(session: &InProcess) -> usize {
+    let mut members = session.lab().frame(&session.statuses(), 0).members;
+    members.retain(|it| it.status == primitives::Status::Running && it.cluster_id != 0);
+    let is_stranger = |own: &&MemberView| {
+        let others = members.iter().filter(|it| it.cluster_id != own.cluster_id);
+        others.flat_map(|it| &it.peers).any(|it| it.name == own.name)
+    };
+    members.iter().filter(is_stranger).count()
 }
 
 /// Whether the last of the lines succeeds after a reboot of all machines.
@@ -97,14 +102,20 @@ pub(super) fn try_repair(
     reboots: bool,
 ) -> Result<bool, String> {
     let before = served_keys(session);
-    let clusters = cluster_ids(session);
+    let strangers = count_strangers(session);
     list(&answer["repair"]).for_each(|it| _ = enter(session, it.as_str().unwrap_or_default()));
 
-    if cluster_ids(session).len() > clusters.len().max(1) {
-        return Err("the repair has started another cluster".into());
+    if count_strangers(session) > strangers {
+        return Err("the repair has split the cluster".into());
     }
+
+    // The repair may have started an unrelated cluster beside the first.
+    let members = session.lab().frame(&session.statuses(), 0).members;
+    let still_runs = |id| {
+        members.iter().any(|it| it.cluster_id == id && it.status == primitives::Status::Running)
+    };
     if let Some(((old_id, before), (id, after))) = before.zip(served_keys(session))
-        && (id == old_id || clusters.len() < 2)
+        && (id == old_id || !still_runs(old_id))
         && let Some(lost) = before.difference(&after).next()
         && answer["destroys"].is_null()
     {

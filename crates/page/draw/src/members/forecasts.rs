@@ -123,6 +123,8 @@ pub enum Outcome {
     Refused(&'static str),
     /// It breaks Raft's assumptions, and its result depends on details that a frame lacks.
     Unsafe,
+    /// In its trial, the member did not stay up.
+    Fails,
 }
 
 impl Outcome {
@@ -136,6 +138,7 @@ impl Outcome {
             Outcome::NoQuorum => ("bad", texts("no quorum"), 0),
             Outcome::Refused(_) => ("bad", texts("refused"), 0),
             Outcome::Unsafe => ("bad", texts("unsafe"), 0),
+            Outcome::Fails => ("bad", texts("fails"), 0),
         };
         (class, language.fill(text, &[&spare]))
     }

@@ -5,6 +5,7 @@ mod commands;
 mod entry;
 mod forecasts;
 mod journey;
+pub mod trial;
 
 use primitives::{Language, Micros, Status, texts};
 use timeline::facts::Facts;

@@ -96,7 +96,7 @@ fn windows_of_any_width_make_the_same_run() {
 #[test]
 fn pauses_speeds_and_steps_on_the_page_do_not_change_the_run() {
     let lab = LabPage::start();
-    for (members, workers) in [(3, ""), (5, ""), (3, "&workers=0")] {
+    for (members, workers) in sample([(3, ""), (5, ""), (3, "&workers=0")], 2) {
         let native = run_native(7, members, &PLAN, WindowPolicy::Widest);
         let query = format!("?seed=7&members={members}{workers}");
         open_paused(&lab, &query);

@@ -13,7 +13,7 @@ use test_support::{stored_file_beside, stored_files};
 use crate::journey::{Traces, play_journey};
 use crate::puzzles::{click_move, wait_for_moves};
 
-/// `cargo xtask soak page` plays every journey.
+/// `cargo xtask soak page` plays every journey, and opens every address.
 const JOURNEY_STEP: usize = 4;
 
 pub(crate) fn read_text(file: &Path) -> String {
@@ -46,7 +46,7 @@ fn recorded_links_files_and_storage_open_whole() {
 fn old_links_open_the_same_views() {
     let lab = LabPage::start();
     for file in stored_files("addresses.txt") {
-        for line in read_text(&file).lines() {
+        for line in test_support::sample(read_text(&file).lines(), JOURNEY_STEP) {
             let (address, selector) = line.split_once("  ").expect("an address and a selector");
             lab.open(address);
             lab.find(selector).wait();

@@ -125,7 +125,7 @@ fn figure_7_fits_the_board_and_its_labels_stay_above_their_cells() {
         const names = document.querySelectorAll('.board-strip .short-name').length;
         return [cells.length ? cells.length - 1 : names, edges.size - 1]";
     let lab = LabPage::start();
-    for language in ["en", "de", "zh"] {
+    for language in test_support::sample(["en", "de", "zh"], 3) {
         lab.open(&format!("?logs={FIGURE_7}&language={language}"));
         lab.id("whiteboard-play").wait();
         for is_played in [false, true] {

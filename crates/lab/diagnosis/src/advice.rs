@@ -221,10 +221,8 @@ fn tell_absent_peers(draft: &mut Diagnosis<'_, '_>, run: &Run, call: &Call, memb
 
 /// The store's revision, which people confuse with the index of the log.
 fn describe_revision(draft: &Diagnosis<'_, '_>, call: &Call) -> Option<Sentence> {
-    let writes = draft.facts.writes.iter().chain(&draft.facts.other_writes);
-    let last = writes
-        .filter(|it| it.state.time_us < call.answered_us)
-        .max_by_key(|it| it.state.time_us)?;
+    let last =
+        why::keys::all_writes(draft.facts, call.answered_us).max_by_key(|it| it.state.time_us)?;
     let index = call.state.members[usize::from(call.member?)].commit;
     let (Request::Range { revision, .. } | Request::Compact { revision }) = call.request else {
         return None;
@@ -253,14 +251,10 @@ pub(crate) fn describe_added_user(etcdctl: Program<'_>) -> Option<Sentence> {
 pub(crate) fn tell_lost_keys(draft: &mut Diagnosis<'_, '_>, call: &Call) -> bool {
     let machines = draft.machines;
     let server = call.member.and_then(|at| machines.member_program(at));
-    let Some((restore, origin)) =
-        server.and_then(|it| Some((data::describe_restore(it)?.0, data::origin(it))))
-    else {
-        return false;
-    };
-    let earlier =
-        draft.facts.writes.iter().filter(|it| it.state.time_us < origin.first.run.began_us);
-    let has_lost = earlier.into_iter().any(|it| matches!(it.write.kind, WriteKind::V2 { .. }));
+    let Some(server) = server else { return false };
+    let Some((restore, _)) = data::describe_restore(server) else { return false };
+    let mut earlier = why::keys::own_writes(draft.facts, data::origin(server).first.run.began_us);
+    let has_lost = earlier.any(|it| matches!(it.write.kind, WriteKind::V2 { .. }));
     if has_lost {
         draft.tell(vec![restore]);
         draft.conclude(say(

@@ -133,12 +133,8 @@ impl<'m> Subject<'m> {
             return None;
         }
         let kind = SubjectKind::Edit(server, &change.path);
-        Some(Subject {
-            line: change.author.line()?,
-            time_us: change.time_us,
-            has_failed: false,
-            kind,
-        })
+        let line = change.author.line()?;
+        Some(Subject { line, time_us: change.time_us, has_failed: false, kind })
     }
 
     /// Whether both are attempts at the same thing, as in an `until` loop.
@@ -271,9 +267,7 @@ fn explain_program(draft: &mut Diagnosis<'_, '_>, program: Program<'_>, has_fail
     } else {
         fill("What did `{0}` do?", &[&command])
     };
-    if program.name == ETCD
-        && run.failure.as_ref().is_none_or(|it| it.kind != FailureKind::NotStarted)
-    {
+    if program.name == ETCD && !program.has_failed_with(FailureKind::NotStarted) {
         return explain_start(draft, program);
     }
 
@@ -378,12 +372,8 @@ fn shares_line(program: Program<'_>) -> bool {
 fn command_alone(program: Program<'_>) -> String {
     let variables = program.run.env.iter().filter(|_| program.run.is_etcd_client());
     let variables = variables.map(|it| format!("{}={} ", it.name, command_line::quote(&it.value)));
-    format!(
-        "{}{} {}",
-        String::from_iter(variables),
-        program.name,
-        command_line::join(&program.run.args)
-    )
+    let args = command_line::join(&program.run.args);
+    format!("{}{} {args}", String::from_iter(variables), program.name)
 }
 
 /// A start or an edit was meant to give a server the settings that its files have.

@@ -126,11 +126,8 @@ fn describe_key(facts: &Facts, curl: Program<'_>, target: &str) -> Option<Senten
     }
     Cause::PermissionDenied.is_in(&curl.run.http_error).then_some(())?;
     // The token does not show its user, so there must be only one candidate.
-    let logins = curl
-        .machine
-        .all
-        .runs()
-        .filter(|it| it.run.operands().iter().any(|it| it.ends_with("/authenticate")));
+    let runs = curl.machine.all.runs();
+    let logins = runs.filter(|it| it.run.operands().iter().any(|it| it.ends_with("/authenticate")));
     let users = BTreeSet::from_iter(logins.filter_map(|it| body_field(it, "name")));
     let user = users.first().filter(|_| users.len() == 1)?;
     let is_one_key = body_field(curl, "range_end").is_none();

@@ -85,21 +85,17 @@ fn tell_other_endpoints<'f>(draft: &mut Diagnosis<'_, 'f>, run: &'f Run, mut tol
         return;
     }
 
-    let mut has_others = false;
     for call in failed.into_iter().rev().filter(|it| !is_handshake(it)) {
         let failure = Failure::of(call);
         if !told.contains(&failure) && failure != Failure::Refused(ErrorKind::TlsMismatch) {
             told.push(failure);
             tell_answer(draft, run, call);
-            has_others = true;
         }
     }
     let is_answer = |it: &&Call| matches!(it.answer, Some(Answer::Ok { .. })) && !is_handshake(it);
-    let answered = run.calls.iter().rfind(is_answer);
-    has_others |= answered.is_some_and(|it| crate::advice::tell_alarm(draft, run, it));
-
-    // The command would still fail at those.
-    draft.plan().fixes.extend(has_others.then_some(None));
+    if let Some(call) = run.calls.iter().rfind(is_answer) {
+        crate::advice::tell_alarm(draft, run, call);
+    }
 }
 
 /// Starting the missing member repairs the cluster, but adding it again would still fail.
@@ -153,12 +149,9 @@ fn tell_routes(draft: &mut Diagnosis<'_, '_>, run: &Run, program: Program<'_>) -
         findings =
             addresses.flat_map(|it| routes::explain_advertised(program, &flags, it)).collect();
     }
-    let error = run
-        .certificate_error
-        .as_ref()
-        .map_or_else(|| program.run.error.clone(), |it| it.text.clone());
+    let error = run.certificate_error.as_ref().map_or(&program.run.error, |it| &it.text);
     if let Some(first) = findings.first_mut().filter(|it| it.error.is_empty()) {
-        first.error = error;
+        first.error.clone_from(error);
     }
     draft.tell(findings)
 }
@@ -257,9 +250,8 @@ fn explain_rejection(draft: &mut Diagnosis<'_, '_>, run: &Run, program: Program<
     } else if let Some(line) =
         run.client.endpoints_line.as_ref().filter(|_| Cause::SeveralEndpoints.is_in(error))
     {
-        draft.blame_line(Some(line));
         let text = say("You chose the endpoints with `ETCDCTL_ENDPOINTS`");
-        draft.main_step(&state, text).typed(Some(line));
+        draft.blame_step(&state, text, Some(line));
     } else if Cause::MissingArgument.is_in(error)
         && program.shell_line().is_some_and(|it| it.has_empty_substitution)
     {

@@ -37,13 +37,8 @@ impl<'f> Query<'f> {
         let span = run.began_us..=run.ended_us.unwrap_or(u64::MAX);
         let servers = kubectl.machine.all.iter().filter_map(|it| it.service(API_SERVER));
         let queries = servers.flat_map(|server| {
-            server
-                .machine
-                .inspection()
-                .storage
-                .lookups
-                .iter()
-                .map(move |lookup| Query { server, lookup })
+            let lookups = &server.machine.inspection().storage.lookups;
+            lookups.iter().map(move |lookup| Query { server, lookup })
         });
         let mut seen = BTreeSet::new();
         let is_own = |it: &Query<'f>| {
@@ -158,16 +153,13 @@ fn tell_known_error<'f>(draft: &mut Diagnosis<'_, 'f>, kubectl: Program<'f>) -> 
     let own = [Cause::RequestTooLarge, Cause::FutureResourceVersion, Cause::CorruptObject];
     let Some(cause) = own.into_iter().find(|it| it.is_in(error)) else { return false };
     let queries = Query::all_of(kubectl);
-    let mut changes = draft
-        .facts
-        .writes
-        .iter()
-        .flat_map(|fact| fact.write.changes.iter().map(move |it| (fact, &it.key)));
+    let writes = draft.facts.writes.iter();
+    let mut changes =
+        writes.flat_map(|fact| fact.write.changes.iter().map(move |it| (fact, &it.key)));
     let direct = changes.rfind(|(_, key)| queries.iter().any(|it| it.wanted().has(key)));
     if let Some((fact, key)) = direct.filter(|_| cause == Cause::CorruptObject) {
-        draft.blame_line(fact.line());
         let text = fill("You changed or deleted `{0}` directly in etcd", &[&quote(key)]);
-        draft.main_step(&fact.state, text).typed(fact.line());
+        draft.blame_step(&fact.state, text, fact.line());
     }
     draft.conclude_all(cause.sentence());
     true

@@ -134,20 +134,9 @@ pub(crate) fn explain_key(draft: &mut Diagnosis<'_, '_>, key: &[u8]) {
         return;
     } else if is_gone && history.tell_absence(draft) {
         draft.out.question = fill("Why is `{0}` gone?", &[&name]);
-        history
-            .kept()
-            .iter()
-            .rev()
-            .skip(1)
-            .filter(|it| it.fact.write.kind == WriteKind::Keys)
-            .take(CHANGES_TOLD_MAX - 1)
-            .for_each(|it| _ = tell_change(draft, *it));
-        tell_other_attempts(
-            draft,
-            key,
-            history.all.last().map_or(0, KeyVersion::time_us),
-            Micros::MAX,
-        );
+        tell_earlier_changes(draft, &history.kept());
+        let since_us = history.all.last().map_or(0, KeyVersion::time_us);
+        tell_other_attempts(draft, key, since_us, Micros::MAX);
         return draft.probe(Probe::KEY);
     }
     let changes = history.kept();
@@ -156,14 +145,12 @@ pub(crate) fn explain_key(draft: &mut Diagnosis<'_, '_>, key: &[u8]) {
     }
 
     let is_outdated = may_be_outdated(draft.facts, changes.last(), Micros::MAX);
-    draft.out.question = match changes.last() {
-        _ if is_outdated => fill("What happened to `{0}`?", &[&name]),
-        Some(_) => fill("Why does `{0}` have this value?", &[&name]),
-        None => fill("What happened to `{0}`?", &[&name]),
-    };
+    if !is_outdated && !changes.is_empty() {
+        draft.out.question = fill("Why does `{0}` have this value?", &[&name]);
+    }
     draft.probe(Probe::KEY);
 
-    let Some((last, earlier)) = changes.split_last() else {
+    let Some(last) = changes.last() else {
         if !tell_other_attempts(draft, key, 0, Micros::MAX) {
             if is_outdated {
                 draft.cannot_tell(fill("`{0}` has not been written recently, and the record does not reach back further", &[&name]));
@@ -174,13 +161,7 @@ pub(crate) fn explain_key(draft: &mut Diagnosis<'_, '_>, key: &[u8]) {
         return;
     };
 
-    let is_told = |it: &&KeyVersion<'_>| it.fact.write.kind == WriteKind::Keys;
-    let earlier: Vec<&KeyVersion<'_>> = earlier.iter().filter(is_told).collect();
-    earlier
-        .iter()
-        .rev()
-        .take(CHANGES_TOLD_MAX - 1)
-        .for_each(|change| _ = tell_change(draft, **change));
+    tell_earlier_changes(draft, &changes);
     tell_last_change(draft, &changes);
     tell_other_attempts(draft, key, last.fact.state.time_us, Micros::MAX);
 
@@ -204,6 +185,12 @@ pub(crate) fn explain_key(draft: &mut Diagnosis<'_, '_>, key: &[u8]) {
             "There have been too many writes since to tell whether one of them changed it",
         ));
     }
+}
+
+/// Tells the few changes before the last one.
+fn tell_earlier_changes<'f>(draft: &mut Diagnosis<'_, 'f>, changes: &[KeyVersion<'f>]) {
+    let earlier = changes.iter().rev().skip(1).filter(|it| it.fact.write.kind == WriteKind::Keys);
+    earlier.take(CHANGES_TOLD_MAX - 1).for_each(|it| _ = tell_change(draft, *it));
 }
 
 /// A v2 key below a prefix.

@@ -24,11 +24,8 @@ pub(crate) fn tell(draft: &mut Diagnosis<'_, '_>, run: &Run, call: &Call) {
             draft.conclude_all(reason);
         }
         Request::Delete { key, is_one_key } if why::request::write_of(draft, call).is_none() => {
-            crate::reads::tell_near_miss(
-                draft,
-                Wanted { key, is_prefix: !is_one_key },
-                call.state.time_us,
-            );
+            let wanted = Wanted { key, is_prefix: !is_one_key };
+            crate::reads::tell_near_miss(draft, wanted, call.state.time_us);
         }
         _ => {}
     }
@@ -262,8 +259,7 @@ pub(crate) fn tell_held_lock(
         &[&quote(key), &code(name)],
     );
     let state = draft.state_at(end_us);
-    draft.blame_line(write.line());
-    draft.main_step(&state, text).typed(write.line());
+    draft.blame_step(&state, text, write.line());
     draft.conclude(match change.lease {
         0 => say("That key has no lease, so it stays until you delete it. Give the lock a prefix of its own"),
         _ => fill("That key stays until its owner releases it, or lease {0} ends", &[&format!("{:016x}", change.lease)]),

@@ -119,11 +119,8 @@ pub(crate) fn all_faults(all: &Machines<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for machine in all.iter() {
         findings.extend(diagnose_machine(machine));
-        findings.extend(
-            [false, true]
-                .into_iter()
-                .filter_map(|it| clients::explain_job(machine, it).into_iter().next()),
-        );
+        let jobs = [false, true].map(|is_in_pod| clients::explain_job(machine, is_in_pod));
+        findings.extend(jobs.into_iter().filter_map(|it| it.into_iter().next()));
         let running = |name| machine.service(name).filter(|it| it.is_running());
         findings.extend(
             [ETCD, API_SERVER].into_iter().filter_map(running).flat_map(pending::explain_pending),

@@ -52,11 +52,8 @@ impl<'f> Diagnosis<'_, 'f> {
     /// word. They show why an old value still holds, but have not caused it.
     pub(crate) fn tell_pending_edits(&mut self, word: &str) {
         let all = self.machines;
-        let edits = all
-            .running_members()
-            .filter_map(|at| all.member_program(at))
-            .flat_map(pending::explain_pending);
-        let edits = edits.filter(|it| it.shows(&[word]));
+        let servers = all.running_members().filter_map(|at| all.member_program(at));
+        let edits = servers.flat_map(pending::explain_pending).filter(|it| it.shows(&[word]));
         self.tell(edits.map(|it| Finding { causes: Vec::new(), fix: None, check: None, ..it }));
     }
 
@@ -65,12 +62,8 @@ impl<'f> Diagnosis<'_, 'f> {
         for finding in findings.into_iter().filter(|it| it.state() != Some(LinkState::NoQuorum)) {
             let faults = finding.faults.iter().map(|at| &self.facts.faults[*at]);
             let inputs = faults.clone().flat_map(|it| &it.inputs);
-            let mut lines = finding
-                .causes
-                .iter()
-                .filter(|it| !it.is_creation)
-                .flat_map(|it| &it.line)
-                .chain(inputs);
+            let causes = finding.causes.iter().filter(|it| !it.is_creation);
+            let mut lines = causes.flat_map(|it| &it.line).chain(inputs);
             if self.told.contains(&finding.text) || lines.any(|it| self.out.causes.contains(it)) {
                 continue;
             }
@@ -121,12 +114,8 @@ impl<'f> Diagnosis<'_, 'f> {
         let mut last_line = None;
         for cause in causes {
             self.blame_line(cause.line.as_ref());
-            if self
-                .out
-                .steps
-                .iter()
-                .all(|it| it.text != cause.text || it.state.time_us != cause.time_us)
-            {
+            let mut steps = self.out.steps.iter();
+            if steps.all(|it| it.text != cause.text || it.state.time_us != cause.time_us) {
                 let state = self.state_at(cause.time_us);
                 let is_told = cause.line.is_some() && cause.line == last_line;
                 last_line.clone_from(&cause.line);
@@ -207,7 +196,7 @@ impl<'f> Diagnoser<'f> for Machines<'f> {
 
 impl Machines<'_> {
     fn explain_fault(&self, fault: &Fault) -> Vec<Finding> {
-        let findings = match fault.kind {
+        let mut findings = match fault.kind {
             FaultKind::Down { member, .. } => {
                 let server = self.member_program(member).filter(|it| !it.is_running());
                 server.map(services::explain_down).unwrap_or_default()
@@ -231,13 +220,8 @@ impl Machines<'_> {
 
         // Blaming a finding's own faults would lead back here.
         let is_clock = |at: &usize| matches!(self.facts.faults[*at].kind, FaultKind::Clock { .. });
+        findings.iter_mut().for_each(|it| it.faults.retain(is_clock));
         findings
-            .into_iter()
-            .map(|it| Finding {
-                faults: it.faults.iter().copied().filter(is_clock).collect(),
-                ..it
-            })
-            .collect()
     }
 
     /// The command that ends a fault. The outer `None` means that none is needed.

@@ -30,8 +30,7 @@ pub fn tell_denial<'f>(
     call: &'f Call,
     kind: ErrorKind,
 ) -> Option<Sentence> {
-    let writes: Vec<&WriteFact> =
-        draft.facts.writes.iter().filter(|it| it.state.time_us < call.answered_us).collect();
+    let writes = Vec::from_iter(crate::keys::own_writes(draft.facts, call.answered_us));
     if let Some(enabled) =
         writes.iter().rfind(|it| it.write.kind == WriteKind::Auth { is_enabled: true })
     {
@@ -68,9 +67,8 @@ fn tell_password(draft: &mut Draft<'_>, writes: &[&WriteFact], user: &str) -> Se
         fill("The user `{0}` exists, but has another password", &[&name])
     } else {
         draft.blame_line(change.line());
-        draft
-            .step(&change.state, fill("The user `{0}` was deleted", &[&name]))
-            .typed(change.line());
+        let text = fill("The user `{0}` was deleted", &[&name]);
+        draft.step(&change.state, text).typed(change.line());
         fill("The user `{0}` does not exist", &[&name])
     }
 }
@@ -112,9 +110,8 @@ fn tell_permissions(
         let is_enough =
             || is_permitted(&is_revocation) && !is_permitted(&|it| it != at && is_revocation(it));
         if is_necessary || is_enough() {
-            draft.blame_line(writes[at].line());
             let text = fill("`{0}` lost its permission for this key", &[&name]);
-            draft.main_step(&writes[at].state, text).typed(writes[at].line());
+            draft.blame_step(&writes[at].state, text, writes[at].line());
         }
     }
 

@@ -1,7 +1,7 @@
 //! Explains the alarms NOSPACE and CORRUPT, and a read of corrupted data.
 
 use crate::draft::{Draft, Probe};
-use crate::keys::history;
+use crate::keys::{all_writes, history, own_writes};
 use crate::{Sentence, fill, say};
 use primitives::Micros;
 use timeline::facts::{Call, Facts, Fault, FaultKind, Request, WriteFact, WriteKind, WriteOrigin};
@@ -29,24 +29,14 @@ pub fn tell_quota(draft: &mut Draft<'_>, time_us: Micros) -> Option<Sentence> {
     if let WriteOrigin::Quota { member, line, size_bytes, quota_bytes } = &alarm.origin {
         // The lines that wrote at least a tenth of the database, if it was nearly full.
         let mut lines: Vec<(&WriteFact, u64)> = Vec::new();
-        for fact in draft
-            .facts
-            .writes
-            .iter()
-            .filter(|it| it.state.time_us < alarm.state.time_us && it.line().is_some())
-        {
+        for fact in own_writes(draft.facts, alarm.state.time_us).filter(|it| it.line().is_some()) {
             match lines.iter_mut().find(|(first, _)| first.line() == fact.line()) {
                 Some((_, bytes)) => *bytes += u64::from(fact.write.size_bytes),
                 None => lines.push((fact, fact.write.size_bytes.into())),
             }
         }
-        let raising_bytes = draft
-            .facts
-            .runs
-            .iter()
-            .filter(|run| Some(&run.line) == line.as_ref())
-            .flat_map(|run| &run.calls);
-        let is_too_large = raising_bytes.into_iter().any(|it| matches!(it.request, Request::Put { size_bytes, .. } if u64::from(size_bytes) >= *quota_bytes));
+        let runs = draft.facts.runs.iter().filter(|run| Some(&run.line) == line.as_ref());
+        let is_too_large = runs.flat_map(|run| &run.calls).any(|it| matches!(it.request, Request::Put { size_bytes, .. } if u64::from(size_bytes) >= *quota_bytes));
         lines.retain(|(_, bytes)| !is_too_large && bytes * 10 >= *size_bytes);
         lines.iter().for_each(|(fact, _)| draft.blame_line(fact.line()));
         if let Some((fact, _)) = lines.iter().max_by_key(|(_, bytes)| *bytes) {
@@ -60,8 +50,7 @@ pub fn tell_quota(draft: &mut Draft<'_>, time_us: Micros) -> Option<Sentence> {
         raiser = line.as_ref();
     }
 
-    draft.blame_line(raiser);
-    draft.main_step(&alarm.state, step_text).typed(raiser);
+    draft.blame_step(&alarm.state, step_text, raiser);
     Some(say("Until the alarm is disarmed, the cluster accepts only reads and deletes"))
 }
 
@@ -88,13 +77,9 @@ pub fn corruptions_of<'f>(
     let written_us =
         key.map(|key| history(facts, key, before_us).last().map(|it| it.fact.state.time_us));
     let has_changed_it = |fault: &&Fault| {
-        let puts = facts
-            .writes
-            .iter()
-            .chain(&facts.other_writes)
-            .filter(|it| it.write.changes.iter().any(|it| it.version > 0));
-        let newest_us =
-            puts.map(|it| it.state.time_us).filter(|it| *it < fault.state.time_us).max();
+        let is_put = |it: &&WriteFact| it.write.changes.iter().any(|it| it.version > 0);
+        let puts = all_writes(facts, fault.state.time_us).filter(is_put);
+        let newest_us = puts.map(|it| it.state.time_us).max();
         matches!(fault.kind, FaultKind::Corruption { .. })
             && fault.state.time_us < before_us
             && written_us.is_none_or(|it| it.is_some() && it == newest_us)

@@ -38,19 +38,13 @@ pub fn blocked_ports<'f>(
     facts: &'f Facts,
     rule: &'f Fault,
 ) -> impl Iterator<Item = &'f Connection> {
-    facts.faults.iter().filter(|it| it.inputs == rule.inputs).flat_map(|it| {
-        match (&it.kind, &rule.kind) {
-            (
-                FaultKind::Firewall { machine, ports, .. },
-                FaultKind::Firewall { machine: own, .. },
-            ) if machine == own => &ports[..],
-            _ => &[],
-        }
-    })
-}
-
-fn has_error(fault: &Fault) -> bool {
-    matches!(&fault.kind, FaultKind::Down { error, .. } if !error.is_empty())
+    let firewall = |fault: &'f Fault| match &fault.kind {
+        FaultKind::Firewall { machine, ports, .. } => Some((*machine, ports)),
+        _ => None,
+    };
+    let own = firewall(rule).map(|it| it.0);
+    let parts = facts.faults.iter().filter(|it| it.inputs == rule.inputs).filter_map(firewall);
+    parts.filter(move |it| Some(it.0) == own).flat_map(|it| it.1)
 }
 
 /// Whether a fault in a member's files or disk made it exit, or keeps it from starting again.
@@ -141,11 +135,9 @@ impl<'f> Draft<'f> {
                 step.state.time_us = latest.time_us.max(previous.map_or(0, |it| it.time_us));
             }
             // This step has the time of the answer, which is later than the message's arrival.
-            let tells_commit = step
-                .marks
-                .iter()
-                .any(|it| matches!(it, Mark::Message { message: Message::Commit, .. }));
-            if let Some(previous) = previous.filter(|_| tells_commit) {
+            let is_commit =
+                |it: &Mark| matches!(it, Mark::Message { message: Message::Commit, .. });
+            if let Some(previous) = previous.filter(|_| step.marks.iter().any(is_commit)) {
                 step.before.clone_from(previous);
             }
             previous = Some(&step.state);
@@ -187,6 +179,17 @@ impl<'f> Draft<'f> {
         self.step(state, text)
     }
 
+    /// The main step of an input, which is to blame.
+    pub fn blame_step(
+        &mut self,
+        state: &ClusterState,
+        text: Sentence,
+        line: Option<&TypedLine>,
+    ) -> &mut Step {
+        self.blame_line(line);
+        self.main_step(state, text).typed(line)
+    }
+
     pub fn conclude(&mut self, text: Sentence) {
         if !self.out.summary.contains(&text) {
             self.out.summary.push(text);
@@ -194,9 +197,7 @@ impl<'f> Draft<'f> {
     }
 
     pub fn conclude_all(&mut self, texts: impl IntoIterator<Item = Sentence>) {
-        for text in texts {
-            self.conclude(text);
-        }
+        texts.into_iter().for_each(|it| self.conclude(it));
     }
 
     /// Adds the last step to the summary, before the sentences of later steps.
@@ -324,7 +325,7 @@ impl<'f> Draft<'f> {
         }
         faults.iter().for_each(|fault| self.tell_failed_start(fault, faults));
         let probe = faults.iter().find_map(|fault| match fault.kind {
-            _ if has_error(fault) => Some(Probe::JOURNAL),
+            FaultKind::Down { ref error, .. } if !error.is_empty() => Some(Probe::JOURNAL),
             FaultKind::Down { end: ProcessState::Crashed, .. } | FaultKind::PeerTls { .. } => {
                 Some(Probe::JOURNAL)
             }
@@ -395,11 +396,8 @@ impl<'f> Draft<'f> {
                     _ => fill("You stopped {0}", &[&name]),
                 };
                 let has_crashed = *end == ProcessState::Crashed && !error.is_empty();
-                return (
-                    text,
-                    has_crashed
-                        .then(|| fill("Its last log line: `{0}`", &[&markup::escape(error)])),
-                );
+                let detail = fill("Its last log line: `{0}`", &[&markup::escape(error)]);
+                return (text, has_crashed.then_some(detail));
             }
             FaultKind::Paused { member } => fill("You paused {0}", &[&self.name(*member)]),
             FaultKind::Partition { links, machines } if machines.is_empty() => {
@@ -409,14 +407,10 @@ impl<'f> Draft<'f> {
                 self.describe_partition(machines, &|at| self.machine(at))
             }
             FaultKind::Firewall { machine, .. } => {
-                let ports = BTreeSet::from_iter(
-                    blocked_ports(self.facts, fault).map(|it| it.port.to_string()),
-                );
-                let text = fill(
-                    "You blocked traffic with the firewall of {0}",
-                    &[&self.machine(*machine)],
-                );
-                let list = Vec::from_iter(ports).join(", ");
+                let ports = blocked_ports(self.facts, fault).map(|it| it.port.to_string());
+                let list = Vec::from_iter(BTreeSet::from_iter(ports)).join(", ");
+                let name = self.machine(*machine);
+                let text = fill("You blocked traffic with the firewall of {0}", &[&name]);
                 match &*list {
                     "" => text,
                     _ => fill("{text}, to port {0}", &[&list]).with("text", text),

@@ -1,5 +1,7 @@
 //! Explains the leadership: why the last leader lost it, and each round of the election after it.
 
+use std::ops::RangeInclusive;
+
 use crate::interventions::{forced_timeouts, latency};
 use primitives::{Micros, Role};
 use timeline::facts::{
@@ -10,7 +12,8 @@ use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe};
 use crate::model::{
-    Model, SLOW_DISK_US, faults_between, member_with_id, peer_with_id, quorum_of, voters_of,
+    Model, SLOW_DISK_US, faults_between, is_stop_of, member_with_id, members_of, peer_with_id,
+    quorum_of, voters_of,
 };
 use crate::rounds::{Round, TimerOrder, rounds, tell_rounds, timeout_us};
 use crate::{Sentence, fill, member, say};
@@ -23,22 +26,23 @@ pub fn is_win(fact: &RaftFact) -> bool {
     matches!(fact.event, RaftEvent::Decided(RaftDecision::Elected { .. }))
 }
 
+fn is_lost_quorum(fact: &RaftFact) -> bool {
+    fact.event == RaftEvent::Decided(RaftDecision::LostQuorum)
+}
+
 fn cluster_of(fact: &RaftFact) -> u64 {
     fact.state.members[fact.member].cluster_id
 }
 
 /// The leader with the highest term, unless it is paused or about to step down.
 pub fn current_leader(facts: &Facts) -> Option<MemberIndex> {
-    let now = &facts.now;
-    let leaders = MemberIndex::all()
-        .zip(&now.members)
-        .filter(|(_, it)| it.role == Role::Leader && it.process == ProcessState::Running);
-    leaders.max_by_key(|(_, it)| it.term).map(|(at, _)| at)
+    let leads =
+        |it: &crate::MemberState| it.role == Role::Leader && it.process == ProcessState::Running;
+    members_of(&facts.now).filter(|it| leads(it.1)).max_by_key(|(_, it)| it.term).map(|(at, _)| at)
 }
 
 pub fn explain(draft: &mut Draft<'_>) {
-    let facts = draft.facts;
-    match current_leader(facts) {
+    match current_leader(draft.facts) {
         Some(leader) => explain_leader(draft, leader),
         None => explain_no_leader(draft),
     }
@@ -102,17 +106,12 @@ pub fn explain_leader(draft: &mut Draft<'_>, leader: MemberIndex) {
 
     // An old leader that did not take part learns of the new term later, as when a partition heals.
     let by_vote = |fact: &RaftFact| {
-        rounds.iter().any(|it| {
-            it.answers.iter().any(|(answer, _)| {
-                answer.member == fact.member && answer.state.time_us == fact.state.time_us
-            })
-        })
+        let mut answers = rounds.iter().flat_map(|it| &it.answers).map(|it| it.0);
+        answers.any(|it| (it.member, it.state.time_us) == (fact.member, fact.state.time_us))
     };
     if let Some((fact, _)) = deposition.filter(|(fact, _)| !by_vote(fact)) {
-        let inputs = draft.tell_repairs(
-            &faults_between(facts, root.time_us(), root.time_us(), SLOW_DISK_US),
-            fact.state.time_us,
-        );
+        let faults = faults_between(facts, root.time_us(), root.time_us(), SLOW_DISK_US);
+        let inputs = draft.tell_repairs(&faults, fact.state.time_us);
         inputs.into_iter().for_each(|line| draft.blame_line(Some(line)));
         tell_step_down(draft, fact);
         draft.conclude_last_step();
@@ -129,14 +128,8 @@ pub fn explain_leader(draft: &mut Draft<'_>, leader: MemberIndex) {
         it.state.time_us < win.state.time_us + REPAIR_US
             && !matches!(it.event, RaftEvent::Decided(_))
     };
-    let step_down = facts.raft.iter().rfind(|it| {
-        it.state.time_us >= root.time_us().saturating_sub(2 * SLOW_DISK_US)
-            && Some(it.member) == old_leader
-            && it.event == RaftEvent::Decided(RaftDecision::LostQuorum)
-    });
-    if let Some(fact) = step_down {
-        tell_step_down(draft, fact);
-    }
+    let since_us = root.time_us().saturating_sub(2 * SLOW_DISK_US);
+    tell_lost_quorum(draft, since_us..=Micros::MAX, |it| Some(it) == old_leader);
     if let Some(fact) = facts.raft.range(end..).find(is_repair) {
         member::tell_repair(draft, fact);
     }
@@ -187,14 +180,10 @@ fn tell_root_cause<'f>(
     let names: [&dyn std::fmt::Display; 2] = [&draft.name(candidate), &draft.name(old_leader)];
 
     let id = root.campaign.state.members[old_leader].id;
-    let removal = facts
-        .writes
-        .iter()
-        .rfind(|it| it.write.kind == WriteKind::MemberRemove { id } && it.state.time_us <= time_us);
-    if let Some(removal) = removal {
-        draft.blame_line(removal.line());
+    let mut writes = crate::keys::own_writes(facts, time_us + 1);
+    if let Some(removal) = writes.rfind(|it| it.write.kind == WriteKind::MemberRemove { id }) {
         let text = fill("The leader, {0}, was removed from the cluster", &names[1..]);
-        draft.main_step(&removal.state, text).typed(removal.line());
+        draft.blame_step(&removal.state, text, removal.line());
     }
 
     if let CampaignTrigger::Transfer { .. } = root.trigger {
@@ -219,9 +208,7 @@ fn tell_root_cause<'f>(
 
     // The candidate has missed that leader's election, so it never got its heartbeats.
     if candidate != old_leader && blamed.iter().all(|it| it.state.time_us < old_win.state.time_us) {
-        let term = old_win.state.members[old_leader].term;
-        let text = fill("Meanwhile, {0} became the leader of term {1}", &[names[1], &term]);
-        draft.main_step(&old_win.state, text).changes(old_leader, Change::Role);
+        tell_win_meanwhile(draft, old_win);
         draft.conclude(fill("{0} got no heartbeats from {1}", &names));
         return TimerOrder::Later;
     }
@@ -241,8 +228,7 @@ fn tell_transfer(draft: &mut Draft<'_>, root: &Round<'_>, old_leader: MemberInde
     let time_us = root.time_us();
 
     let is_stop = |it: &&Fault| {
-        matches!(it.kind, FaultKind::Down { member, end: ProcessState::Stopped, .. } if member == old_leader)
-            && (time_us..=end_us + REPAIR_US).contains(&it.state.time_us)
+        is_stop_of(it, old_leader) && (time_us..=end_us + REPAIR_US).contains(&it.state.time_us)
     };
     let stop = facts.faults.iter().find(is_stop).and_then(|it| it.inputs.first());
     let mut runs = facts.runs.iter().filter(|it| {
@@ -250,14 +236,13 @@ fn tell_transfer(draft: &mut Draft<'_>, root: &Round<'_>, old_leader: MemberInde
     });
     let request = runs.rfind(|run| run.calls.iter().any(|it| it.request == Request::MoveLeader));
     let line = request.map(|run| &run.line).or(stop);
-    draft.blame_line(line);
 
     let text = fill(
         "{0} handed its leadership to {1}",
         &[&draft.name(old_leader), &draft.name(candidate)],
     );
     let before = draft.state_at(time_us - 1);
-    draft.main_step(&before, text).typed(line).message((old_leader, candidate), Message::Transfer);
+    draft.blame_step(&before, text, line).message((old_leader, candidate), Message::Transfer);
 }
 
 /// The faults that kept the old leader's heartbeats from the candidate of `root`.
@@ -287,16 +272,10 @@ fn find_silence<'f>(
     }
 
     // Followers that wait for their disks do not answer, so their leader steps down.
-    let mut decisions = facts
-        .raft
-        .iter()
-        .filter(|it| it.member == old_leader && it.state.time_us <= time_us)
-        .filter_map(|it| match it.event {
-            RaftEvent::Decided(RaftDecision::LostQuorum) => Some(true),
-            RaftEvent::Decided(RaftDecision::Elected { .. }) => Some(false),
-            _ => None,
-        });
-    let has_stepped_down = candidate == old_leader || decisions.next_back() == Some(true);
+    let earlier =
+        facts.raft.iter().filter(|it| it.member == old_leader && it.state.time_us <= time_us);
+    let last = earlier.rev().find(|it| is_win(it) || is_lost_quorum(it));
+    let has_stepped_down = candidate == old_leader || last.is_some_and(is_lost_quorum);
     if has_stepped_down && let Some(blamed) = blame(true) {
         return Some(blamed);
     }
@@ -318,6 +297,25 @@ pub fn tell_new_leader(draft: &mut Draft<'_>, win: &RaftFact) {
     let term = win.state.members[win.member].term;
     let text = fill("{0} was elected as the leader of term {1}", &[&draft.name(win.member), &term]);
     draft.step(&win.state, text).changes(win.member, Change::Role);
+}
+
+/// The same in the summary, for an election that a member has missed.
+pub fn tell_win_meanwhile(draft: &mut Draft<'_>, win: &RaftFact) {
+    let term = win.state.members[win.member].term;
+    let text =
+        fill("Meanwhile, {0} became the leader of term {1}", &[&draft.name(win.member), &term]);
+    draft.main_step(&win.state, text).changes(win.member, Change::Role);
+}
+
+/// Tells the last time in a span at which one of some members stepped down for lack of a quorum.
+pub fn tell_lost_quorum(
+    draft: &mut Draft<'_>,
+    span: RangeInclusive<Micros>,
+    is_wanted: impl Fn(MemberIndex) -> bool,
+) {
+    let mut facts = draft.facts.raft.iter().filter(|it| span.contains(&it.state.time_us));
+    let last = facts.rfind(|it| is_wanted(it.member) && is_lost_quorum(it));
+    last.into_iter().for_each(|fact| tell_step_down(draft, fact));
 }
 
 /// A member can be seen to step down only if the step before shows it as a leader.
@@ -368,12 +366,7 @@ pub fn tell_failed_campaigns(draft: &mut Draft<'_>, member: Option<MemberIndex>,
     let facts: Vec<&RaftFact> =
         draft.facts.raft.iter().filter(|it| it.state.time_us >= since_us).collect();
     let is_own = |at: MemberIndex| member.is_none_or(|member| member == at);
-    let step_down = facts
-        .iter()
-        .rfind(|it| is_own(it.member) && it.event == RaftEvent::Decided(RaftDecision::LostQuorum));
-    if let Some(fact) = step_down {
-        tell_step_down(draft, fact);
-    }
+    tell_lost_quorum(draft, since_us..=Micros::MAX, is_own);
 
     let mut rounds = rounds(&facts);
     rounds.retain(|round| is_own(round.candidate()));
@@ -384,25 +377,18 @@ fn explain_no_leader(draft: &mut Draft<'_>) {
     let facts = draft.facts;
     let now: &ClusterState = &facts.now;
     draft.out.question = say("Why is there no leader?");
-    let Some(member) = MemberIndex::all()
-        .zip(&now.members)
-        .max_by_key(|(_, it)| (it.process.is_alive(), it.commit))
-        .map(|it| it.0)
-    else {
+    let best = members_of(now).max_by_key(|(_, it)| (it.process.is_alive(), it.commit));
+    let Some((member, _)) = best else {
         return draft.conclude(say("No member has been started"));
     };
 
     // The usual reason is that no candidate can get the votes of a quorum.
     let win = facts.raft.iter().rfind(|it| is_win(it));
     let mut model = Model::at_present(facts, member, SLOW_DISK_US);
-    let supporters = model
-        .voters
-        .iter()
-        .map(
-            |it| if model.actual().is_responsive(*it) { model.actual().supporters(*it) } else { 0 },
-        )
-        .max();
-    let counts = [supporters.unwrap_or(0), model.actual().voter_count(), model.actual().quorum()];
+    let actual = model.actual();
+    let candidates = model.voters.iter().filter(|it| actual.is_responsive(**it));
+    let supporters = candidates.map(|it| actual.supporters(*it)).max();
+    let counts = [supporters.unwrap_or(0), actual.voter_count(), actual.quorum()];
     let mut result: Sentence = fill(
         "So at most {0} of the {1} voters can vote for the same member, and a leader needs {2}",
         &[&counts[0], &counts[1], &counts[2]],

@@ -34,15 +34,21 @@ impl KeyVersion<'_> {
     }
 }
 
+/// The writes of the user's commands and of the members, before a time.
+pub fn own_writes(facts: &Facts, before_us: Micros) -> impl DoubleEndedIterator<Item = &WriteFact> {
+    facts.writes.iter().filter(move |it| it.state.time_us < before_us)
+}
+
+/// The same, and then those of other clients.
+pub fn all_writes(facts: &Facts, before_us: Micros) -> impl DoubleEndedIterator<Item = &WriteFact> {
+    facts.writes.iter().chain(&facts.other_writes).filter(move |it| it.state.time_us < before_us)
+}
+
 /// The recorded changes of a key before a time, the oldest first.
 pub fn history<'f>(facts: &'f Facts, key: &[u8], before_us: Micros) -> Vec<KeyVersion<'f>> {
-    let writes =
-        facts.writes.iter().chain(&facts.other_writes).filter(|it| it.state.time_us < before_us);
-    let mut changes: Vec<KeyVersion<'f>> = writes
-        .filter_map(|fact| {
-            Some(KeyVersion { fact, change: fact.write.changes.iter().find(|it| it.key == key)? })
-        })
-        .collect();
+    let mut changes = Vec::from_iter(all_writes(facts, before_us).filter_map(|fact| {
+        Some(KeyVersion { fact, change: fact.write.changes.iter().find(|it| it.key == key)? })
+    }));
     changes.sort_by_key(|it| (it.time_us(), it.fact.write.index));
     changes
 }
@@ -50,10 +56,8 @@ pub fn history<'f>(facts: &'f Facts, key: &[u8], before_us: Micros) -> Vec<KeyVe
 /// Whether a later change of the key could be missing from the record.
 pub fn may_be_outdated(facts: &Facts, last: Option<&KeyVersion<'_>>, before_us: Micros) -> bool {
     let since_us = last.map_or(0, KeyVersion::time_us);
-    let is_partial =
-        |it: &WriteFact| it.write.has_more && (since_us + 1..before_us).contains(&it.state.time_us);
-    since_us < facts.writes_complete_us
-        || facts.writes.iter().chain(&facts.other_writes).any(is_partial)
+    let is_partial = |it: &WriteFact| it.write.has_more && it.state.time_us > since_us;
+    since_us < facts.writes_complete_us || all_writes(facts, before_us).any(is_partial)
 }
 
 /// Other clients' writes are recorded without a state.
@@ -104,16 +108,13 @@ pub fn tell_change<'f>(
 fn tell_end_of_lease<'f>(draft: &mut Draft<'f>, lease: i64, end: &'f WriteFact) {
     let id = format!("{lease:016x}");
     let grant =
-        draft.facts.writes.iter().rev().filter(|it| it.state.time_us < end.state.time_us).find_map(
-            |fact| match fact.write.kind {
-                WriteKind::LeaseGrant { lease: own, ttl_s } if own == lease => Some((fact, ttl_s)),
-                _ => None,
-            },
-        );
+        own_writes(draft.facts, end.state.time_us).rev().find_map(|fact| match fact.write.kind {
+            WriteKind::LeaseGrant { lease: own, ttl_s } if own == lease => Some((fact, ttl_s)),
+            _ => None,
+        });
     if let Some((grant, ttl_s)) = grant {
-        draft
-            .step(&grant.state, fill("Lease {0} was granted with a TTL of {1} s", &[&id, &ttl_s]))
-            .typed(grant.line());
+        let text = fill("Lease {0} was granted with a TTL of {1} s", &[&id, &ttl_s]);
+        draft.step(&grant.state, text).typed(grant.line());
     }
     if end.origin == WriteOrigin::Expiry {
         if !tell_lost_renewals(draft, lease, end) {
@@ -124,8 +125,7 @@ fn tell_end_of_lease<'f>(draft: &mut Draft<'f>, lease: i64, end: &'f WriteFact) 
             fill("The leader, {0}, revoked it through the log", &[&draft.name(end.leader)]);
         draft.main_step(&end.state, text).detail(detail);
     } else {
-        draft.blame_line(end.line());
-        draft.main_step(&end.state, fill("Lease {0} was revoked", &[&id])).typed(end.line());
+        draft.blame_step(&end.state, fill("Lease {0} was revoked", &[&id]), end.line());
     }
     draft.probe(Probe::LEASE);
 }
@@ -208,15 +208,12 @@ pub fn tell_other_attempts(
 /// The latest write before a time of the v2 key with this name.
 pub fn v2_write<'f>(facts: &'f Facts, key: &[u8], before_us: Micros) -> Option<&'f WriteFact> {
     let is_v2 = |it: &&WriteFact| matches!(&it.write.kind, WriteKind::V2 { path } if path.trim_start_matches('/').as_bytes() == key.strip_prefix(b"/").unwrap_or(key));
-    let writes = facts.writes.iter().chain(&facts.other_writes);
-    writes.filter(|it| it.state.time_us < before_us).rfind(is_v2)
+    all_writes(facts, before_us).rfind(is_v2)
 }
 
 /// The keys that exist at a time, as far as the record tells.
 pub fn known_keys(facts: &Facts, time_us: Micros) -> Vec<&[u8]> {
-    let mut writes = Vec::from_iter(
-        facts.writes.iter().chain(&facts.other_writes).filter(|it| it.state.time_us < time_us),
-    );
+    let mut writes = Vec::from_iter(all_writes(facts, time_us));
     writes.sort_by_key(|it| it.state.time_us);
     let mut keys: Vec<&[u8]> = Vec::new();
     for change in writes.into_iter().flat_map(|it| &it.write.changes) {
@@ -227,8 +224,7 @@ pub fn known_keys(facts: &Facts, time_us: Micros) -> Vec<&[u8]> {
 }
 
 pub fn has_only_v3_keys(facts: &Facts) -> bool {
-    let mut writes = facts.writes.iter().chain(&facts.other_writes);
-    !writes.any(|it| matches!(it.write.kind, WriteKind::V2 { .. }))
+    !all_writes(facts, Micros::MAX).any(|it| matches!(it.write.kind, WriteKind::V2 { .. }))
         && !known_keys(facts, Micros::MAX).is_empty()
 }
 
@@ -265,31 +261,36 @@ pub fn tell_stale_read<'f>(draft: &mut Draft<'f>, call: &'f Call, revision: i64)
     let text = tell_change(draft, missed);
     draft.conclude(text);
     let text = fill("{0} had not applied that write", &[&draft.name(member)]);
-    let note = Some(say("not applied"));
-    draft.main_step(&call.state, text).mark(Mark::Entry {
-        member,
-        index: missed.fact.write.index,
-        note,
-    });
+    let mark =
+        Mark::Entry { member, index: missed.fact.write.index, note: Some(say("not applied")) };
+    draft.main_step(&call.state, text).mark(mark);
     draft.probe(Probe::REVISION);
     true
 }
 
-/// `None` if the record does not tell. A missing key has a version of 0.
+/// The name of a numeric target, the key's number and the wanted one. A missing key has only zeros.
+fn numbers(
+    target: &ComparisonTarget,
+    key: Option<&KeyVersion<'_>>,
+) -> Option<(&'static str, i64, i64)> {
+    let own = |of: fn(&KeyVersion<'_>) -> i64| key.map_or(0, of);
+    Some(match *target {
+        ComparisonTarget::Version(wanted) => ("version", own(|it| it.change.version), wanted),
+        ComparisonTarget::Create(wanted) => ("create", own(|it| it.change.create_revision), wanted),
+        ComparisonTarget::Mod(wanted) => ("mod", own(|it| it.fact.write.revision), wanted),
+        ComparisonTarget::Lease(wanted) => ("lease", own(|it| it.change.lease), wanted),
+        ComparisonTarget::Value(_) | ComparisonTarget::Unknown => return None,
+    })
+}
+
+/// `None` if the record does not tell.
 fn holds(comparison: &Comparison, key: Option<&KeyVersion<'_>>) -> Option<bool> {
     let key = key.filter(|it| it.exists());
-    let number = |of: fn(&KeyVersion<'_>) -> i64| key.map_or(0, of);
-    let order = match &comparison.target {
-        ComparisonTarget::Version(wanted) => number(|it| it.change.version).cmp(wanted),
-        ComparisonTarget::Create(wanted) => number(|it| it.change.create_revision).cmp(wanted),
-        ComparisonTarget::Mod(wanted) => number(|it| it.fact.write.revision).cmp(wanted),
-        ComparisonTarget::Lease(wanted) => number(|it| it.change.lease).cmp(wanted),
+    let order = match (&comparison.target, key) {
         // The wanted value is shorter than the recorded beginning, so that decides.
-        ComparisonTarget::Value(wanted) => match key {
-            Some(it) => it.change.value.cmp(wanted),
-            None => return Some(false),
-        },
-        ComparisonTarget::Unknown => return None,
+        (ComparisonTarget::Value(wanted), Some(it)) => it.change.value.cmp(wanted),
+        (ComparisonTarget::Value(_), None) => return Some(false),
+        (target, _) => numbers(target, key).map(|(_, own, wanted)| own.cmp(&wanted))?,
     };
     Some(match comparison.operator {
         b'=' => order == Ordering::Equal,
@@ -329,20 +330,13 @@ pub fn tell_comparisons<'f>(draft: &mut Draft<'f>, call: &'f Call, comparisons: 
         }
 
         let last = changes.last().filter(|it| it.exists());
-        let number = |name, wanted: &i64, of: fn(&KeyVersion<'_>) -> i64| {
-            (name, wanted.to_string(), last.map_or(0, of).to_string())
-        };
-        let (target, wanted, actual) = match &comparison.target {
-            ComparisonTarget::Version(wanted) => number("version", wanted, |it| it.change.version),
-            ComparisonTarget::Create(wanted) => {
-                number("create", wanted, |it| it.change.create_revision)
-            }
-            ComparisonTarget::Mod(wanted) => number("mod", wanted, |it| it.fact.write.revision),
-            ComparisonTarget::Lease(wanted) => number("lease", wanted, |it| it.change.lease),
-            ComparisonTarget::Value(wanted) => {
+        let (target, wanted, actual) = match (&comparison.target, numbers(&comparison.target, last))
+        {
+            (_, Some((name, own, wanted))) => (name, wanted.to_string(), own.to_string()),
+            (ComparisonTarget::Value(wanted), _) => {
                 ("value", quote(wanted), last.map(|it| quote(&it.change.value)).unwrap_or_default())
             }
-            ComparisonTarget::Unknown => continue,
+            _ => continue,
         };
         let operator = if comparison.operator == b'!' {
             "!=".into()
@@ -380,24 +374,19 @@ pub fn tell_compaction<'f>(draft: &mut Draft<'f>, call: &Call) -> Option<Sentenc
 
     // A compaction keeps its own revision readable, but cannot be repeated for it.
     let fatal =
-        draft.facts.writes.iter().filter(|it| it.state.time_us < call.answered_us).filter_map(
-            |fact| match fact.write.kind {
-                WriteKind::Compaction { revision } if revision >= lowest_fatal => {
-                    Some((fact, revision))
-                }
-                _ => None,
-            },
-        );
-    let fatal: Vec<_> = fatal.collect();
+        own_writes(draft.facts, call.answered_us).filter_map(|fact| match fact.write.kind {
+            WriteKind::Compaction { revision } if revision >= lowest_fatal => {
+                Some((fact, revision))
+            }
+            _ => None,
+        });
+    let fatal = Vec::from_iter(fatal);
     for (at, (fact, revision)) in fatal.iter().enumerate() {
         draft.blame_line(fact.line());
         if at == 0 || at + 1 == fatal.len() {
-            let step = draft.main_step(
-                &fact.state,
-                fill("The history before revision {0} was compacted", &[revision]),
-            );
-            step.detail(say("By etcd's automatic compaction, or by another client"))
-                .typed(fact.line());
+            let text = fill("The history before revision {0} was compacted", &[revision]);
+            let detail = say("By etcd's automatic compaction, or by another client");
+            draft.main_step(&fact.state, text).detail(detail).typed(fact.line());
         }
     }
 
@@ -412,15 +401,14 @@ pub fn tell_compaction<'f>(draft: &mut Draft<'f>, call: &Call) -> Option<Sentenc
 
 pub fn has_lease_ended(facts: &Facts, call: &Call) -> bool {
     let Request::Lease { lease, .. } = call.request else { return false };
-    let mut writes = facts.writes.iter().filter(|it| it.state.time_us < call.answered_us);
-    writes.any(|it| it.write.kind == WriteKind::LeaseRevoke { lease })
+    own_writes(facts, call.answered_us).any(|it| it.write.kind == WriteKind::LeaseRevoke { lease })
 }
 
 pub fn tell_missing_lease(draft: &mut Draft<'_>, call: &Call) -> Option<Sentence> {
     let (Request::Put { lease, .. } | Request::Lease { lease, .. }) = call.request else {
         return None;
     };
-    let mut writes = draft.facts.writes.iter().filter(|it| it.state.time_us < call.answered_us);
+    let mut writes = own_writes(draft.facts, call.answered_us);
     draft.probe(Probe::LEASE);
     Some(match writes.rfind(|it| it.write.kind == WriteKind::LeaseRevoke { lease }) {
         Some(end) => {
@@ -428,8 +416,7 @@ pub fn tell_missing_lease(draft: &mut Draft<'_>, call: &Call) -> Option<Sentence
             say("So the lease no longer existed")
         }
         None => {
-            let id = format!("{lease:016x}");
-            fill("The lab has no record of a lease with the ID {0}", &[&id])
+            fill("The lab has no record of a lease with the ID {0}", &[&format!("{lease:016x}")])
         }
     })
 }

@@ -10,9 +10,10 @@ use timeline::sequence::ProcessState;
 
 use crate::draft::{Draft, Probe};
 use crate::model::{
-    Model, SLOW_DISK_US, faults_between, member_with_id, peer_with_id, quorum_of, voters_of,
+    Model, SLOW_DISK_US, faults_between, member_with_id, members_of, peer_with_id, quorum_of,
+    voters_of,
 };
-use crate::request::{holders, tell_proposal, tell_sending};
+use crate::request::{entry_marks, holders, tell_proposal, tell_sending};
 use crate::{Sentence, election, fill, say};
 use why_data::{Change, Mark, Message};
 
@@ -47,13 +48,8 @@ pub fn explain_state(draft: &mut Draft<'_>, member: MemberIndex) {
     }
 
     // A slow disk holds a member back only while it has something to write.
-    let commit = now
-        .members
-        .iter()
-        .filter(|it| it.cluster_id == own.cluster_id)
-        .map(|it| it.commit)
-        .max()
-        .unwrap_or(0);
+    let peers = now.members.iter().filter(|it| it.cluster_id == own.cluster_id);
+    let commit = peers.map(|it| it.commit).max().unwrap_or(0);
     model.is_write = own.commit < commit || own.synced_us > now.time_us;
     model.faults.retain(|it| !matches!(it.kind, FaultKind::FullDisk { .. }));
     let Some(blamed) = model.blame(&|it| !it.can_serve(member)) else {
@@ -63,11 +59,8 @@ pub fn explain_state(draft: &mut Draft<'_>, member: MemberIndex) {
     let actual = model.actual();
     draft.out.question = fill("Why is {0} not keeping up with a leader?", &[&name]);
     draft.blame(&blamed);
-    election::tell_failed_campaigns(
-        draft,
-        Some(member),
-        blamed.iter().map(|it| it.state.time_us).max().unwrap_or(0),
-    );
+    let since_us = blamed.iter().map(|it| it.state.time_us).max().unwrap_or(0);
+    election::tell_failed_campaigns(draft, Some(member), since_us);
 
     let text = match actual.leader() {
         _ if actual.has_slow_disk(member) => fill("So {0} is still waiting for its disk", &[&name]),
@@ -197,15 +190,10 @@ fn tell_absence(draft: &mut Draft<'_>, member: MemberIndex, repairs: &[&RaftFact
         election::is_win(it) && it.member != member && it.state.time_us <= state.time_us
     });
     if let Some(win) = win {
-        let term = win.state.members[win.member].term;
-        let text =
-            fill("Meanwhile, {0} became the leader of term {1}", &[&draft.name(win.member), &term]);
-        draft.main_step(&win.state, text).changes(win.member, Change::Role);
+        election::tell_win_meanwhile(draft, win);
     }
 
-    let ahead = MemberIndex::all()
-        .zip(&state.members)
-        .max_by_key(|(_, it)| (it.commit, it.role == Role::Leader));
+    let ahead = members_of(&state).max_by_key(|(_, it)| (it.commit, it.role == Role::Leader));
     if let Some((at, ahead)) = ahead
         && ahead.commit > state.members[member].commit
     {
@@ -216,10 +204,8 @@ fn tell_absence(draft: &mut Draft<'_>, member: MemberIndex, repairs: &[&RaftFact
         );
 
         // The picture is that of the last commit, which can be long before the member's return.
-        let write = facts
-            .writes
-            .iter()
-            .rfind(|it| it.write.index == index && it.state.time_us <= state.time_us);
+        let write =
+            crate::keys::own_writes(facts, state.time_us + 1).rfind(|it| it.write.index == index);
         let at_win = win.filter(|it| it.state.members[at].last_index == index);
         let committed = write.map(|it| &it.state).or(at_win.map(|it| &it.state));
         let step = draft.main_step(committed.unwrap_or(&state), text);
@@ -264,11 +250,8 @@ fn tell_rejection(draft: &mut Draft<'_>, rejection: &Rejection) {
         &[&draft.name(leader), &next_index],
     );
     let step = draft.step(state, text).detail(detail);
-    step.message(
-        (follower, leader),
-        Message::Rejection { index, has_entry: index <= state.members[follower].last_index },
-    )
-    .about(follower);
+    let has_entry = index <= state.members[follower].last_index;
+    step.message((follower, leader), Message::Rejection { index, has_entry }).about(follower);
     step.marks.extend([leader, follower].map(|member| Mark::Compared { member, index }));
     step.mark(Mark::NextIndex { follower, index: next_index, earlier: Some(index + 1) });
 }
@@ -344,22 +327,14 @@ fn tell_origin(draft: &mut Draft<'_>, index: u64, term: Option<u64>, has_all_ste
             tell_proposal(draft, run, call);
         } else {
             let step = draft.step(state, text).typed(Some(&run.line));
-            step.marks.extend(
-                holders(state, (index, term.unwrap_or(0))).into_iter().map(|member| Mark::Entry {
-                    member,
-                    index,
-                    note: None,
-                }),
-            );
+            step.marks.extend(entry_marks(holders(state, (index, term.unwrap_or(0))), index));
         }
         return true;
     }
 
     // A new leader appends an empty entry, because it may commit only entries of its own term.
     let is_first_entry = |fact: &&RaftFact| {
-        let own = &fact.state.members[fact.member];
-        matches!(fact.event, RaftEvent::Decided(RaftDecision::Elected { .. }))
-            && own.terms.last().copied() == entry
+        election::is_win(fact) && fact.state.members[fact.member].terms.last().copied() == entry
     };
     let Some(win) = facts.raft.iter().rfind(is_first_entry).filter(|_| has_all_steps) else {
         return false;
@@ -368,11 +343,8 @@ fn tell_origin(draft: &mut Draft<'_>, index: u64, term: Option<u64>, has_all_ste
         "{0} won an election, and began its term with the empty entry {1}",
         &[&draft.name(win.member), &index],
     );
-    let step = draft.main_step(&win.state, text).mark(Mark::Entry {
-        member: win.member,
-        index,
-        note: None,
-    });
+    let step = draft.main_step(&win.state, text);
+    step.marks.extend(entry_marks([win.member], index));
     step.detail(say("Committing it also commits the entries of earlier terms before it"));
     true
 }
@@ -384,9 +356,8 @@ pub fn explain_entry(draft: &mut Draft<'_>, index: u64, term: Option<u64>) {
     draft.probe(Probe::STATUS);
 
     // By the election restriction, the most up-to-date log has every committed entry.
-    let newest = MemberIndex::all()
-        .zip(&now.members)
-        .max_by_key(|(_, it)| (it.term_at(it.last_index), it.last_index, it.commit));
+    let newest =
+        members_of(now).max_by_key(|(_, it)| (it.term_at(it.last_index), it.last_index, it.commit));
     let Some(((member, best), term)) =
         newest.zip(term.or(newest.and_then(|(_, it)| it.term_at(index))))
     else {
@@ -398,11 +369,8 @@ pub fn explain_entry(draft: &mut Draft<'_>, index: u64, term: Option<u64>) {
 
     // An index and a term identify an entry, so the committed term at this index decides its fate.
     let copies = holders(now, (index, term));
-    let committed = now
-        .members
-        .iter()
-        .find(|it| it.commit >= index && it.cluster_id == best.cluster_id)
-        .and_then(|it| it.term_at(index));
+    let mut peers = now.members.iter().filter(|it| it.cluster_id == best.cluster_id);
+    let committed = peers.find(|it| it.commit >= index).and_then(|it| it.term_at(index));
     let text = match committed {
         Some(own) if own == term => say("It is committed, so every future leader will have it"),
         Some(own) => {
@@ -411,11 +379,8 @@ pub fn explain_entry(draft: &mut Draft<'_>, index: u64, term: Option<u64>) {
         None => {
             let mut model = Model::at_present(facts, member, SLOW_DISK_US);
             model.is_write = true;
-            draft.blame(
-                &model
-                    .blame(&|it| !copies.iter().any(|copy| it.can_serve(*copy)))
-                    .unwrap_or_default(),
-            );
+            let blamed = model.blame(&|it| !copies.iter().any(|copy| it.can_serve(*copy)));
+            draft.blame(&blamed.unwrap_or_default());
             let count = copies.iter().filter(|it| voters_of(best).contains(it)).count();
             fill(
                 "It is not committed yet: {0} voters have it, and {1} must have stored it",
@@ -428,24 +393,14 @@ pub fn explain_entry(draft: &mut Draft<'_>, index: u64, term: Option<u64>) {
     let is_rival = |it: &crate::MemberState| {
         it.cluster_id == best.cluster_id && it.term_at(index).is_some_and(|own| own != term)
     };
-    let rivals = Vec::from_iter(
-        MemberIndex::all().zip(&now.members).filter(|it| is_rival(it.1)).map(|it| it.0),
-    );
+    let rivals = Vec::from_iter(members_of(now).filter(|it| is_rival(it.1)).map(|it| it.0));
     if committed == Some(term) && !rivals.is_empty() {
         draft.conclude(text.clone());
         let text = fill(
             "Another entry {0}, on {1}, will be overwritten",
             &[&index, &draft.names(&rivals)],
         );
-        draft.main_step(now, text).marks.extend(rivals.into_iter().map(|member| Mark::Entry {
-            member,
-            index,
-            note: None,
-        }));
+        draft.main_step(now, text).marks.extend(entry_marks(rivals, index));
     }
-    draft.main_step(now, text).marks.extend(copies.into_iter().map(|member| Mark::Entry {
-        member,
-        index,
-        note: None,
-    }));
+    draft.main_step(now, text).marks.extend(entry_marks(copies, index));
 }

@@ -22,12 +22,8 @@ pub fn tell_unsafe_change<'f>(
     let time_us = call.state.time_us;
 
     // A member judges by its connections of the last five seconds, so a short cut does not count.
-    let mut faults = faults_between(
-        draft.facts,
-        time_us.saturating_sub(HEALTH_INTERVAL_US),
-        time_us,
-        Micros::MAX,
-    );
+    let start_us = time_us.saturating_sub(HEALTH_INTERVAL_US);
+    let mut faults = faults_between(draft.facts, start_us, time_us, Micros::MAX);
     faults.retain(|fault| {
         let lasted_us = fault.repair.as_ref().map_or(time_us, |it| it.state.time_us.min(time_us))
             - fault.state.time_us;
@@ -83,8 +79,8 @@ pub fn tell_unsafe_change<'f>(
         Request::MemberRemove { .. } => reconfig::needed_to_remove(&peers),
         _ => reconfig::needed_to_add(&peers, needs_all),
     };
-    let values: [&dyn std::fmt::Display; 4] =
-        [&name, &needed, &peers.len(), &reconfig::connected_voters(&peers)];
+    let connected = reconfig::connected_voters(&peers);
+    let values: [&dyn std::fmt::Display; 4] = [&name, &needed, &peers.len(), &connected];
     Some(match kind {
         ErrorKind::NotEnoughStarted => {
             say("After this change, too few started members would be left for a quorum")
@@ -95,11 +91,7 @@ pub fn tell_unsafe_change<'f>(
         ),
         _ if matches!(call.request, Request::MemberRemove { .. }) => fill(
             "After this removal, only {0} of the remaining {1} voters would be connected, and a quorum would be {2}",
-            &[
-                &reconfig::connected_voters(&peers).saturating_sub(1),
-                &(peers.len() - 1),
-                &(needed - 1),
-            ],
+            &[&connected.saturating_sub(1), &(peers.len() - 1), &(needed - 1)],
         ),
         _ => fill(
             "For this change, {1} of the {2} voters must have been connected to {0} for five seconds, counting itself, and only {3} had",
@@ -110,7 +102,7 @@ pub fn tell_unsafe_change<'f>(
 
 pub fn tell_learners<'f>(draft: &mut Draft<'f>, call: &Call, kind: ErrorKind) -> Option<Sentence> {
     let mut learners: Vec<(u64, &WriteFact)> = Vec::new();
-    for fact in draft.facts.writes.iter().filter(|it| it.state.time_us < call.answered_us) {
+    for fact in crate::keys::own_writes(draft.facts, call.answered_us) {
         match fact.write.kind {
             WriteKind::MemberAdd { id, is_learner: true } => learners.push((id, fact)),
             WriteKind::MemberPromote { id } | WriteKind::MemberRemove { id } => {
@@ -132,10 +124,8 @@ pub fn tell_learners<'f>(draft: &mut Draft<'f>, call: &Call, kind: ErrorKind) ->
         ));
     }
     for (_, added) in learners {
-        draft.blame_line(added.line());
-        draft
-            .main_step(&added.state, say("A learner was added, and is still a learner"))
-            .typed(added.line());
+        let text = say("A learner was added, and is still a learner");
+        draft.blame_step(&added.state, text, added.line());
     }
     Some(say("The cluster allows no further learner until one is promoted or removed"))
 }

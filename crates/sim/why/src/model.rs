@@ -50,15 +50,28 @@ pub struct Hypothesis<'m, 'f, 's> {
     present: u128,
 }
 
+pub fn members_of(state: &ClusterState) -> impl Iterator<Item = (MemberIndex, &MemberState)> {
+    MemberIndex::all().zip(&state.members)
+}
+
+/// `None` for a member that came later.
+pub fn state_in(state: &ClusterState, member: MemberIndex) -> Option<&MemberState> {
+    state.members.get(usize::from(member))
+}
+
+pub fn is_stop_of(fault: &Fault, at: MemberIndex) -> bool {
+    matches!(fault.kind, FaultKind::Down { member, end: ProcessState::Stopped, .. } if member == at)
+}
+
 /// The index of the member with an id. A running one is preferred.
 pub fn member_with_id(state: &ClusterState, id: u64) -> Option<MemberIndex> {
-    let all = || MemberIndex::all().zip(&state.members).filter(|(_, it)| it.id == id && id != 0);
+    let all = || members_of(state).filter(|(_, it)| it.id == id && id != 0);
     all().find(|(_, it)| it.process.is_alive()).or(all().next()).map(|(at, _)| at)
 }
 
 /// The same as a member means it. Separate clusters can have members with the same id.
 pub fn peer_with_id(state: &ClusterState, member: MemberIndex, id: u64) -> Option<MemberIndex> {
-    let is_own = state.members.get(usize::from(member)).is_some_and(|it| it.id == id && id != 0);
+    let is_own = state_in(state, member).is_some_and(|it| it.id == id && id != 0);
     if is_own { Some(member) } else { member_with_id(state, id) }
 }
 
@@ -95,10 +108,7 @@ pub fn faults_between(
 
 /// Whether a leader was stopped in a span, which ends with a win that it had not asked for.
 fn has_failed_handover(facts: &Facts, leader: MemberIndex, span: &Range<Micros>) -> bool {
-    let is_stop = |it: &Fault| {
-        span.contains(&it.state.time_us)
-            && matches!(it.kind, FaultKind::Down { member, end: ProcessState::Stopped, .. } if member == leader)
-    };
+    let is_stop = |it: &Fault| span.contains(&it.state.time_us) && is_stop_of(it, leader);
     let campaign = facts.raft.iter().rev().find_map(|it| match it.event {
         RaftEvent::Decided(RaftDecision::Campaigned { trigger, .. })
             if span.contains(&it.state.time_us) =>
@@ -122,7 +132,7 @@ impl<'f, 's> Model<'f, 's> {
         faults.drain(..faults.len().saturating_sub(FAULTS_MAX));
 
         // The member that has committed the most knows the present voters.
-        let cluster_id = state.members.get(usize::from(member)).map_or(0, |it| it.cluster_id);
+        let cluster_id = state_in(state, member).map_or(0, |it| it.cluster_id);
         let is_peer = |it: &&MemberState| cluster_id == 0 || it.cluster_id == cluster_id;
         let informed =
             state.members.iter().filter(is_peer).max_by_key(|it| (it.voters != 0, it.commit));
@@ -142,8 +152,7 @@ impl<'f, 's> Model<'f, 's> {
         // replaced. It stops at one that could still have led when its successor won.
         let mut successor_us = None;
         for fact in facts.raft.iter().rev().filter(|it| it.state.time_us <= end_us) {
-            let is_win = matches!(fact.event, RaftEvent::Decided(RaftDecision::Elected { .. }));
-            if !is_win || !is_peer(&&fact.state.members[fact.member]) {
+            if !crate::election::is_win(fact) || !is_peer(&&fact.state.members[fact.member]) {
                 continue;
             }
             if successor_us.is_some_and(|time_us| model.until(time_us).can_lead(fact.member)) {
@@ -163,13 +172,8 @@ impl<'f, 's> Model<'f, 's> {
     /// from `slow_us` on.
     pub fn at_present(facts: &'f Facts, member: MemberIndex, slow_us: Micros) -> Model<'f, 'f> {
         let now_us = facts.now.time_us;
-        Model::new(
-            facts,
-            &facts.now,
-            member,
-            faults_between(facts, now_us, now_us, slow_us),
-            now_us,
-        )
+        let faults = faults_between(facts, now_us, now_us, slow_us);
+        Model::new(facts, &facts.now, member, faults, now_us)
     }
 
     /// The hypothesis with all faults, which is what happened.
@@ -215,14 +219,8 @@ impl<'f, 's> Model<'f, 's> {
         }
 
         let blamed = smallest.into_iter().fold(0, |all, set| all | set);
-        Some(
-            self.faults
-                .iter()
-                .enumerate()
-                .filter(|(at, _)| blamed >> at & 1 == 1)
-                .map(|it| *it.1)
-                .collect(),
-        )
+        let faults = self.faults.iter().enumerate().filter(|(at, _)| blamed >> at & 1 == 1);
+        Some(faults.map(|it| *it.1).collect())
     }
 }
 
@@ -235,18 +233,12 @@ impl Hypothesis<'_, '_, '_> {
     }
 
     fn process(self, member: MemberIndex) -> ProcessState {
-        self.model
-            .state
-            .members
-            .get(usize::from(member))
-            .map_or(ProcessState::Stopped, |it| it.process)
+        state_in(self.model.state, member).map_or(ProcessState::Stopped, |it| it.process)
     }
 
     pub fn is_down(self, at: MemberIndex) -> bool {
-        self.has(
-            !self.process(at).is_alive(),
-            &|it| matches!(it.kind, FaultKind::Down { member, .. } if member == at),
-        )
+        let is_own = |it: &Fault| matches!(it.kind, FaultKind::Down { member, .. } if member == at);
+        self.has(!self.process(at).is_alive(), &is_own)
     }
 
     pub fn is_paused(self, at: MemberIndex) -> bool {
@@ -262,18 +254,14 @@ impl Hypothesis<'_, '_, '_> {
     /// Whether it handles messages. A member that waits for its disk does not.
     pub fn is_responsive(self, at: MemberIndex) -> bool {
         let state = self.model.state;
-        let is_syncing = state
-            .members
-            .get(usize::from(at))
-            .is_some_and(|it| it.synced_us > state.time_us + STALL_US);
-        let has_full_disk = self.has(
-            false,
-            &|it| matches!(it.kind, FaultKind::FullDisk { member, .. } if member == at),
-        );
+        let is_syncing =
+            state_in(state, at).is_some_and(|it| it.synced_us > state.time_us + STALL_US);
+        let is_full =
+            |it: &Fault| matches!(it.kind, FaultKind::FullDisk { member, .. } if member == at);
         !(self.is_down(at)
             || self.is_paused(at)
             || (is_syncing && self.has_slow_disk(at))
-            || (self.model.is_write && has_full_disk))
+            || (self.model.is_write && self.has(false, &is_full)))
     }
 
     /// Whether it does its part for the request in question.
@@ -319,11 +307,7 @@ impl Hypothesis<'_, '_, '_> {
     /// The voters that would support a member as their leader, including itself.
     pub fn supporters(self, leader: MemberIndex) -> usize {
         let log = |at: MemberIndex| {
-            self.model
-                .state
-                .members
-                .get(usize::from(at))
-                .map(|it| (it.term_at(it.last_index), it.last_index))
+            state_in(self.model.state, at).map(|it| (it.term_at(it.last_index), it.last_index))
         };
         let supports = |voter: &&MemberIndex| {
             self.can_help(**voter)

@@ -44,10 +44,8 @@ fn narrate_call(draft: &Draft<'_>, call: &Call, all: &mut Vec<(Micros, Sentence)
     let Some(name) = call.member.map(|member| draft.name(member)) else { return };
     all.push((call.state.time_us, fill("Your request is on its way to {0}", &[&name])));
     if let Some(proposal) = &call.proposal {
-        all.push((
-            proposal.proposed.time_us,
-            fill("{0} sends the write to the other members", &[&name]),
-        ));
+        let text = fill("{0} sends the write to the other members", &[&name]);
+        all.push((proposal.proposed.time_us, text));
         if let Some(Outcome { state, .. }) = proposal.commit() {
             all.push((state.time_us, say("A quorum has stored the write, so it is committed")));
         }
@@ -64,11 +62,8 @@ fn narrate_call(draft: &Draft<'_>, call: &Call, all: &mut Vec<(Micros, Sentence)
 
 fn narrate_raft(draft: &Draft<'_>, fact: &RaftFact) -> Option<Sentence> {
     let name: &[&dyn std::fmt::Display] = &[&draft.name(fact.member)];
-    let has_leader = fact
-        .state
-        .members
-        .iter()
-        .any(|it| it.role == primitives::Role::Leader && it.process.is_alive());
+    let mut members = fact.state.members.iter();
+    let has_leader = members.any(|it| it.role == primitives::Role::Leader && it.process.is_alive());
     Some(match &fact.event {
         // A member that is cut off keeps campaigning, beside a leader that the others have.
         RaftEvent::Decided(RaftDecision::Campaigned { .. }) if has_leader => return None,

@@ -3,8 +3,7 @@
 use timeline::facts::{Call, ErrorKind, Request, Run};
 
 use crate::draft::{Draft, Probe};
-use crate::request::ClientMark;
-use crate::request::{member_name, tell_sending};
+use crate::request::{ClientMark, member_name, tell_sending};
 use crate::{access, fill, keys, membership};
 use why_data::{Tone, markup};
 

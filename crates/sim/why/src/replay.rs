@@ -60,10 +60,8 @@ fn replay_within(facts: &Facts, input_us: Micros, recent_us: Micros) -> Option<E
 /// The steps of the last election, whatever caused it.
 pub fn replay_election(facts: &Facts) -> Option<Explanation> {
     let mut draft = Draft::new(facts);
-    election::explain_leader(
-        &mut draft,
-        facts.raft.iter().rfind(|it| election::is_win(it))?.member,
-    );
+    let win = facts.raft.iter().rfind(|it| election::is_win(it))?;
+    election::explain_leader(&mut draft, win.member);
     moving_steps(draft, 0)
 }
 

@@ -8,7 +8,9 @@ use timeline::facts::{
 use timeline::sequence::ProcessState;
 
 use crate::draft::Draft;
-use crate::model::{faults_between, member_with_id, peer_with_id, quorum_of, voters_of};
+use crate::model::{
+    faults_between, member_with_id, members_of, peer_with_id, quorum_of, voters_of,
+};
 use crate::refusal::explain_refusal;
 use crate::{Sentence, fill, format_seconds, keys, say, unavailable, v2};
 use why_data::markup::quote;
@@ -59,11 +61,8 @@ pub fn tell_answer<'f>(draft: &mut Draft<'f>, run: &'f Run, call: &'f Call) {
             | Answer::GaveUp,
         )
         | None => {
-            unavailable::explain(
-                draft,
-                run,
-                if failed.is_empty() { std::slice::from_ref(&call) } else { &failed },
-            );
+            failed.extend(failed.is_empty().then_some(call));
+            unavailable::explain(draft, run, &failed);
         }
         Some(Answer::Error { kind, text }) => explain_refusal(draft, run, call, *kind, text),
         Some(Answer::Http { status }) => v2::explain(draft, run, call, *status),
@@ -106,12 +105,8 @@ pub fn failed_calls(run: &Run) -> Vec<&Call> {
         is_handshake(call)
             && run.calls.iter().any(|it| !is_handshake(it) && it.address == call.address)
     };
-    run.calls
-        .iter()
-        .skip(start)
-        .filter(has_failed)
-        .filter(|it| !(run.client.is_kubectl && was_bypassed(it)))
-        .collect()
+    let failed = run.calls.iter().skip(start).filter(has_failed);
+    failed.filter(|it| !(run.client.is_kubectl && was_bypassed(it))).collect()
 }
 
 pub fn is_write(run: &Run, call: &Call) -> bool {
@@ -119,8 +114,8 @@ pub fn is_write(run: &Run, call: &Call) -> bool {
         Request::Put { .. }
         | Request::Delete { .. }
         | Request::Compact { .. }
-        | Request::OtherWrite => true,
-        Request::MemberAdd { .. }
+        | Request::OtherWrite
+        | Request::MemberAdd { .. }
         | Request::MemberRemove { .. }
         | Request::MemberPromote { .. } => true,
         Request::Txn { can_write: is_write, .. }
@@ -170,11 +165,11 @@ pub fn tell_sending<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
 
 /// The members whose logs hold an entry.
 pub fn holders(state: &ClusterState, (index, term): (u64, u64)) -> Vec<MemberIndex> {
-    MemberIndex::all()
-        .zip(&state.members)
-        .filter(|(_, it)| it.term_at(index) == Some(term))
-        .map(|it| it.0)
-        .collect()
+    members_of(state).filter(|it| it.1.term_at(index) == Some(term)).map(|it| it.0).collect()
+}
+
+pub fn entry_marks(members: impl IntoIterator<Item = MemberIndex>, index: u64) -> Vec<Mark> {
+    members.into_iter().map(|member| Mark::Entry { member, index, note: None }).collect()
 }
 
 /// The steps of a request from the member that proposed it to its commit, as far as it got.
@@ -209,13 +204,11 @@ pub fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
 
     let copies = holders(&copied, entry);
     let voters = voters_of(own);
-    let text = fill(
-        "{0} appended it as entry {1}, and sent it to the other members",
-        &[&leader_name, &index],
-    );
-    let is_alone = voters.len() == 1;
-    let text =
-        if is_alone { fill("{0} appended it as entry {1}", &[&leader_name, &index]) } else { text };
+    let values: &[&dyn std::fmt::Display] = &[&leader_name, &index];
+    let text = match voters.len() {
+        1 => fill("{0} appended it as entry {1}", values),
+        _ => fill("{0} appended it as entry {1}, and sent it to the other members", values),
+    };
     draft.states_change(&text, leader, move |it| it.term_at(index) == Some(entry.1));
     // The last copy may arrive in the instant of the commit.
     let commit_us = commit.map(|it| it.state.time_us).filter(|it| *it <= copied.time_us);
@@ -244,13 +237,11 @@ pub fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
     let names = draft.names(&copies);
     let step = match commit {
         Some(Outcome { by, state, .. }) => {
-            let step = draft.step(
-                state,
-                fill(
-                    "{0} waited for a quorum to acknowledge entry {1}, so that it could commit it",
-                    &[&draft.name(*by), &index],
-                ),
+            let text = fill(
+                "{0} waited for a quorum to acknowledge entry {1}, so that it could commit it",
+                &[&draft.name(*by), &index],
             );
+            let step = draft.step(state, text);
             copies.iter().for_each(|copy| _ = step.message((*copy, *by), Message::Stored));
             step.about(*by)
         }
@@ -269,7 +260,7 @@ pub fn tell_proposal<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
             .step(&copied, fill("{0} did not hear that a quorum had stored it", &[&leader_name])),
     };
     step.detail(rule).client(run, call, Tone::Request);
-    step.marks.extend(copies.into_iter().map(|member| Mark::Entry { member, index, note: None }));
+    step.marks.extend(entry_marks(copies, index));
 }
 
 /// The applied entry of a call, if it changed something.
@@ -495,14 +486,8 @@ fn tell_commit_notice<'f>(
     call: &'f Call,
     state: &mut ClusterState,
 ) {
-    let Some((
-        member,
-        Proposal {
-            entry: Some((index, _)),
-            decided: Some(Outcome { is_committed: true, by: leader, .. }),
-            ..
-        },
-    )) = call.member.zip(call.proposal.as_ref())
+    let (Some(member), Some(proposal)) = (call.member, &call.proposal) else { return };
+    let (Some((index, _)), Some(Outcome { by: leader, .. })) = (&proposal.entry, proposal.commit())
     else {
         return;
     };

@@ -59,16 +59,9 @@ impl Round<'_> {
     /// Says beside each member that ignores the request why it does so.
     fn ignoring_marks(&self) -> impl Iterator<Item = Mark> {
         let ignoring = self.answers.iter().filter(|it| it.1 == Some(VoteRefusal::LeaderLease));
-        ignoring.map(|(fact, _)| {
-            let leads = fact.state.members[fact.member].role == Role::Leader;
-            Mark::Note(
-                fact.member,
-                if leads {
-                    say("leads, so ignores it")
-                } else {
-                    say("has a leader, so ignores it")
-                },
-            )
+        ignoring.map(|(fact, _)| match fact.state.members[fact.member].role {
+            Role::Leader => Mark::Note(fact.member, say("leads, so ignores it")),
+            _ => Mark::Note(fact.member, say("has a leader, so ignores it")),
         })
     }
 
@@ -91,13 +84,8 @@ pub(crate) fn rounds<'f>(facts: &[&'f RaftFact]) -> Vec<Round<'f>> {
     for fact in facts {
         match fact.event {
             RaftEvent::Decided(RaftDecision::Campaigned { term, is_pre_vote, trigger }) => {
-                rounds.push(Round {
-                    campaign: fact,
-                    term,
-                    is_pre_vote,
-                    trigger,
-                    answers: Vec::new(),
-                });
+                let answers = Vec::new();
+                rounds.push(Round { campaign: fact, term, is_pre_vote, trigger, answers });
             }
             RaftEvent::Decided(RaftDecision::Voted { candidate, term, is_pre_vote, refusal }) => {
                 let wanted = (member_with_id(&fact.state, candidate), term, is_pre_vote);
@@ -144,12 +132,8 @@ pub(crate) fn tell_rounds<'f>(
     let start_us = rounds[start].time_us();
     if !has_failures || rounds[0].time_us() != start_us {
         let tied = rounds[start + 1..].iter().find(|it| it.time_us() == start_us);
-        tell_timer(
-            draft,
-            &rounds[start],
-            if has_failures { TimerOrder::Later } else { order },
-            tied,
-        );
+        let order = if has_failures { TimerOrder::Later } else { order };
+        tell_timer(draft, &rounds[start], order, tied);
     }
     // The only voter has nobody to ask.
     if winner.needed() == 1 {
@@ -182,12 +166,8 @@ fn tell_failed_rounds(
     tell_timer(draft, first, order, rival(first).or(failed.iter().find(is_tied)));
 
     // One round is told in full. A refusal because of the logs teaches the most, and then a split vote.
-    let is_about_logs = |it: &&Round<'_>| {
-        it.answers
-            .iter()
-            .any(|it| matches!(it.1, Some(VoteRefusal::OlderLastTerm | VoteRefusal::ShorterLog)))
-    };
-    let refused = failed.iter().find(is_about_logs);
+    let refused =
+        failed.iter().find(|it| it.answers.iter().filter_map(|it| it.1).any(is_about_logs));
     let split = failed.iter().find(|it| Some(it.term) != won_term && rival(it).is_some());
     let told = refused.or(split).unwrap_or(first);
     if rounds.get(failed_count).is_none_or(|winning| winning.time_us() > told.time_us()) {
@@ -343,11 +323,14 @@ fn ignored_note(draft: &Draft<'_>, rounds: &[&Round<'_>]) -> Option<Mark> {
     (!names.is_empty()).then_some(Mark::Caption(text))
 }
 
+fn is_about_logs(refusal: VoteRefusal) -> bool {
+    matches!(refusal, VoteRefusal::OlderLastTerm | VoteRefusal::ShorterLog)
+}
+
 fn tell_refusal(draft: &mut Draft<'_>, round: &Round<'_>) {
     let candidate = round.candidate();
     let refusals = round.answers.iter().filter_map(|(fact, refusal)| Some((*fact, (*refusal)?)));
-    let is_about_logs =
-        |refusal| matches!(refusal, VoteRefusal::OlderLastTerm | VoteRefusal::ShorterLog);
+
     let Some((fact, refusal)) = refusals.min_by_key(|(_, refusal)| !is_about_logs(*refusal)) else {
         return;
     };
@@ -379,11 +362,8 @@ fn tell_refusal(draft: &mut Draft<'_>, round: &Round<'_>) {
     };
 
     let ignored = ignored_note(draft, &[round]);
-    let step = if is_about_logs(refusal) {
-        draft.main_step(&fact.state, text)
-    } else {
-        draft.step(&fact.state, text)
-    };
+    draft.conclude_all(is_about_logs(refusal).then(|| text.clone()));
+    let step = draft.step(&fact.state, text);
     step.mark(round.votes(Micros::MAX)).about(voter).marks.extend(round.ignoring_marks());
 
     // A member that has just heard from its leader ignores the request, so there is no answer to

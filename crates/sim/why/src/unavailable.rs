@@ -3,15 +3,13 @@
 use std::collections::BTreeSet;
 
 use primitives::Micros;
-use timeline::facts::{
-    Answer, Call, Fault, FaultKind, MemberIndex, RaftDecision, RaftEvent, RaftFact, Request, Run,
-};
+use timeline::facts::{Answer, Call, Fault, FaultKind, MemberIndex, RaftFact, Request, Run};
 
 use crate::draft::{Draft, Probe};
-use crate::model::{Hypothesis, Model, faults_between, member_with_id};
-use crate::request::ClientMark;
+use crate::model::{Hypothesis, Model, faults_between, is_stop_of, member_with_id, state_in};
 use crate::request::{
-    is_handshake, is_write, member_name, needs_all_endpoints, tell_proposal, tell_sending,
+    ClientMark, is_handshake, is_write, member_name, needs_all_endpoints, tell_proposal,
+    tell_sending,
 };
 use crate::{ProcessState, Sentence, election, fill, format_seconds, say};
 use why_data::Tone;
@@ -22,6 +20,10 @@ pub const ELECTION_TIMEOUT_US: Micros = 1_000_000;
 const RECOVERY_US: Micros = 4_000_000;
 /// A request reaches the leader within this time.
 const FORWARDING_US: Micros = 20_000;
+
+/// A member answers these by itself.
+const LOCAL_VERBS: [&str; 6] =
+    ["endpoint status", "endpoint hashkv", "member list", "defrag", "snapshot save", "watch"];
 
 /// The reasons that are tried in turn, from certain ones to those that are only possible.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
@@ -41,15 +43,7 @@ fn needs_quorum(run: &Run, call: &Call) -> bool {
         Request::Range { is_serializable, .. } => !is_serializable,
         Request::Http { .. } => is_write(run, call),
         Request::Watch { .. } | Request::Other => false,
-        _ if is_handshake(call) => ![
-            "endpoint status",
-            "endpoint hashkv",
-            "member list",
-            "defrag",
-            "snapshot save",
-            "watch",
-        ]
-        .contains(&verb),
+        _ if is_handshake(call) => !LOCAL_VERBS.contains(&verb),
         _ => true,
     }
 }
@@ -75,10 +69,7 @@ pub fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, calls: &[&'f Call]) {
 
     // A member that runs refuses a client only at an address where it serves none.
     let is_running = |at: MemberIndex| {
-        last.state
-            .members
-            .get(usize::from(at))
-            .is_some_and(|it| it.process == ProcessState::Running)
+        state_in(&last.state, at).is_some_and(|it| it.process == ProcessState::Running)
     };
     let is_refused = last.answer == Some(Answer::ConnectionRefused);
     if causes.is_none() && is_refused && last.member.is_some_and(is_running) {
@@ -104,13 +95,7 @@ pub fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, calls: &[&'f Call]) {
         tell_call(draft, run, call);
     }
     let start_us = faults.iter().map(|it| it.state.time_us).min().unwrap_or(run.began_us);
-    let step_down = draft.facts.raft.iter().rfind(|it| {
-        (start_us..=end_us).contains(&it.state.time_us)
-            && it.event == RaftEvent::Decided(RaftDecision::LostQuorum)
-    });
-    if let Some(fact) = step_down {
-        election::tell_step_down(draft, fact);
-    }
+    election::tell_lost_quorum(draft, start_us..=end_us, |_| true);
     let is_meanwhile = |it: &&RaftFact| (run.began_us..=end_us).contains(&it.state.time_us);
     if let Some(win) = draft.facts.raft.iter().filter(is_meanwhile).rfind(|it| election::is_win(it))
     {
@@ -233,7 +218,7 @@ impl Attempt<'_> {
         let Some(leader) = leader.filter(|_| self.counts_lost_requests) else { return false };
 
         // A leader that is stopped hands over first, which takes a quorum and usually works.
-        let is_stop = |it: &Fault| matches!(it.kind, FaultKind::Down { member, end: ProcessState::Stopped, .. } if member == leader);
+        let is_stop = |it: &Fault| is_stop_of(it, leader);
         if scope == Scope::Certain && known_leader.is_none() && hypothesis.has(false, &is_stop) {
             return false;
         }
@@ -360,13 +345,8 @@ fn find_causes<'f>(
     // The logs are the reason only where a quorum of voters would otherwise be available.
     model.compares_logs &= Model { compares_logs: false, ..model.clone() }.actual().has_quorum();
     let result = attempt.describe_result(draft, &model, &faults);
-    let actual = model.actual();
-    Some(Causes {
-        faults,
-        result,
-        supporters: actual.supporters(member),
-        voters: actual.voter_count(),
-    })
+    let (supporters, voters) = (model.actual().supporters(member), model.actual().voter_count());
+    Some(Causes { faults, result, supporters, voters })
 }
 
 /// The steps of one call, up to where it got stuck.
@@ -411,11 +391,12 @@ fn tell_call<'f>(draft: &mut Draft<'f>, run: &Run, call: &'f Call) {
 
 fn explain_wrong_address(draft: &mut Draft<'_>, run: &Run, call: &Call) {
     if let Some(line) = &run.client.endpoints_line {
-        draft.blame_line(Some(line));
         let state = draft.state_at(line.time_us);
-        draft
-            .main_step(&state, say("You chose the endpoints with `ETCDCTL_ENDPOINTS`"))
-            .typed(Some(line));
+        draft.blame_step(
+            &state,
+            say("You chose the endpoints with `ETCDCTL_ENDPOINTS`"),
+            Some(line),
+        );
     }
     let text =
         fill("No member serves clients at {0}, where etcdctl tried to connect", &[&call.address]);

@@ -3,8 +3,7 @@
 use timeline::facts::{Call, Run};
 
 use crate::draft::{Draft, Probe};
-use crate::request::ClientMark;
-use crate::request::{failed_calls, member_name, tell_proposal, tell_sending};
+use crate::request::{ClientMark, failed_calls, member_name, tell_proposal, tell_sending};
 use crate::{fill, keys, say, unavailable};
 use why_data::Tone;
 use why_data::markup::quote;
@@ -12,11 +11,8 @@ use why_data::markup::quote;
 /// Blames the line that chose the API version, if one did.
 pub fn tell_api_choice(draft: &mut Draft<'_>, run: &Run) {
     if let Some(line) = &run.client.api_line {
-        draft.blame_line(Some(line));
         let state = draft.state_at(line.time_us);
-        draft
-            .main_step(&state, say("You chose the API version with `ETCDCTL_API`"))
-            .typed(Some(line));
+        draft.blame_step(&state, say("You chose the API version with `ETCDCTL_API`"), Some(line));
     }
 }
 
@@ -28,9 +24,8 @@ pub fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, call: &'f Call, status: 
     let name = member_name(draft, call);
     let serves_v2 = call.member.is_none_or(|at| draft.facts.members[at].serves_v2);
     let operand = run.client.operand.as_bytes();
-    let is_in_v3 = keys::history(draft.facts, operand, call.state.time_us)
-        .last()
-        .is_some_and(|it| it.change.version > 0);
+    let history = keys::history(draft.facts, operand, call.state.time_us);
+    let is_in_v3 = history.last().is_some_and(keys::KeyVersion::exists);
 
     let state = draft.state_at(call.answered_us);
     let text = match status {
@@ -59,11 +54,8 @@ pub fn explain<'f>(draft: &mut Draft<'f>, run: &'f Run, call: &'f Call, status: 
     }
     tell_sending(draft, run, call);
     tell_proposal(draft, run, call);
-    draft.main_step(&state, text).client(
-        run,
-        call,
-        if status < 400 { Tone::Reply } else { Tone::Refused },
-    );
+    let tone = if status < 400 { Tone::Reply } else { Tone::Refused };
+    draft.main_step(&state, text).client(run, call, tone);
 
     if status >= 400 && is_in_v3 || run.code != Some(0) && keys::has_only_v3_keys(draft.facts) {
         draft.conclude(if run.client.verb == "ls" && serves_v2 && !is_in_v3 {

@@ -6,6 +6,7 @@ use why_data::inspection::{Author, Execution, FailureKind, RefusalKind};
 use super::files::{file_name, parent};
 use super::paths::{explain_missing, explain_refusal, find_missing, is_listed};
 use super::repair::quote;
+use super::routes::Url;
 use super::{Finding, Fix, Program, tls};
 use crate::{Cause, LinkState, code, fill, mentions, say, texts};
 
@@ -27,8 +28,7 @@ const VARIABLES: [(&str, &str); 6] = [
 
 pub(crate) fn explain_client(client: Program<'_>) -> Option<Finding> {
     let error = &client.run.error;
-    let is_not_started =
-        client.run.failure.as_ref().is_some_and(|it| it.kind == FailureKind::NotStarted);
+    let is_not_started = client.has_failed_with(FailureKind::NotStarted);
     let mut finding = explain_lost_variables(client)
         .or_else(|| {
             super::settings::explain_shadowed(client)
@@ -145,7 +145,7 @@ pub(crate) fn explain_arguments(program: Program<'_>) -> Option<Finding> {
         word.starts_with("--") && mentions(error, word.split('=').next().unwrap_or_default())
     };
     let is_about_cluster = run.verb() == "snapshot restore" && Cause::RestoreFlags.is_in(error);
-    let is_usage = run.failure.as_ref().is_some_and(|it| it.kind == FailureKind::Flags)
+    let is_usage = program.has_failed_with(FailureKind::Flags)
         || run.args.iter().any(is_flag)
         || Cause::UnknownUser.is_in(error)
         || is_about_cluster;
@@ -217,12 +217,9 @@ fn explain_kubeconfig(client: Program<'_>) -> Option<Finding> {
                 return Some(fix);
             }
             let user = quote(&client.run.user);
-            let make_dir =
-                Fix::on(machine, format!("install -d -o {user} {}", quote(parent(&path))));
-            Some(make_dir.and(Fix::on(
-                machine,
-                format!("install -m 600 -o {user} {ADMIN_CONF} {}", quote(&path)),
-            )))
+            let make_dir = format!("install -d -o {user} {}", quote(parent(&path)));
+            let copy = format!("install -m 600 -o {user} {ADMIN_CONF} {}", quote(&path));
+            Some(Fix::on(machine, make_dir).and(Fix::on(machine, copy)))
         }
         false => None,
     });
@@ -233,13 +230,8 @@ fn explain_kubeconfig(client: Program<'_>) -> Option<Finding> {
 fn explain_snapshot(client: Program<'_>) -> Option<Finding> {
     let machine = client.machine;
     let error = &client.run.error;
-    let path = client.host_path(
-        client
-            .run
-            .operands()
-            .first()
-            .filter(|_| ["snapshot restore", "snapshot status"].contains(&client.run.verb()))?,
-    );
+    ["snapshot restore", "snapshot status"].contains(&client.run.verb()).then_some(())?;
+    let path = client.host_path(client.run.operands().first()?);
 
     let is_database_copy = machine.file(&path).is_some_and(|it| it.is_bare_database);
     let text = match () {
@@ -270,32 +262,29 @@ fn explain_snapshot(client: Program<'_>) -> Option<Finding> {
         () => return None,
     };
 
-    let mut finding = Finding::new(&path, LinkState::Misconfigured, text).with_check(
-        &format!("{} snapshot status {}", client.name, quote(&path)),
-        texts("`{0}` shows whether a file is a whole snapshot"),
-        "",
-    );
-    let dir = client.host_path(
-        Some(client.value("data-dir")).filter(|it| !it.is_empty()).unwrap_or("default.etcd"),
-    );
+    let command = format!("{} snapshot status {}", client.name, quote(&path));
+    let mut finding = Finding::new(&path, LinkState::Misconfigured, text)
+        .with_check(&command, texts("`{0}` shows whether a file is a whole snapshot"));
+    let dir = restored_dir(client);
     if client.run.verb() == "snapshot restore" && machine.file(&format!("{dir}/member")).is_some() {
         finding.notes.push(fill(
             "The failed restore has left `{0}`, which must be removed before the next",
             &[&code(&dir)],
         ));
     }
-    if let Some(edit) = machine.last_edit(&path, u64::MAX, &|_| None) {
-        edit.blame(&mut finding);
-    }
+    machine.last_edit(&path, u64::MAX, &|_| None).inspect(|it| it.blame(&mut finding));
     Some(finding)
+}
+
+fn restored_dir(client: Program<'_>) -> String {
+    let given = Some(client.value("data-dir")).filter(|it| !it.is_empty());
+    client.host_path(given.unwrap_or("default.etcd"))
 }
 
 /// A restore never overwrites a directory.
 fn explain_used_dir(client: Program<'_>) -> Option<Finding> {
     let machine = client.machine;
-    let given =
-        Some(client.value("data-dir")).filter(|it| !it.is_empty()).unwrap_or("default.etcd");
-    let dir = client.host_path(given);
+    let dir = restored_dir(client);
     let error = &client.run.error;
     (client.run.verb() == "snapshot restore"
         && Cause::UsedDataDir.is_in(error)
@@ -316,8 +305,7 @@ fn explain_used_dir(client: Program<'_>) -> Option<Finding> {
             finding.with_note(say("It has `lost+found`, so restore into a directory below it")),
         );
     }
-    let is_user = |it: &Program<'_>| it.run.data_dir.as_ref().is_some_and(|it| it.path == dir);
-    if let Some(user) = machine.runs().rfind(|it| is_user(it) && it.is_running()) {
+    if let Some(user) = machine.runs().rfind(|it| it.data_dir() == Some(&dir) && it.is_running()) {
         return Some(finding.with_note(fill("{0} is running on it", &[&user.label()])));
     } else if let Some(super::files::Version { change, .. }) =
         machine.history(&dir).last().filter(|it| it.change.before.is_none())
@@ -328,7 +316,7 @@ fn explain_used_dir(client: Program<'_>) -> Option<Finding> {
         }
     }
     let old = machine.unused_path(&format!("{dir}.old"));
-    Some(finding.with_fix(Some(Fix::on(machine, format!("mv {} {}", quote(&dir), quote(&old))))))
+    Some(finding.with_fix(Some(machine.move_file(&dir, &old))))
 }
 
 /// The variables that were meant for a failed etcdctl, but that it did not get or does not read.
@@ -368,10 +356,8 @@ pub(crate) fn explain_job(machine: super::Machine<'_>, is_in_pod: bool) -> Vec<F
             && it.run.author == Author::Service
             && it.run.container.is_some() == is_in_pod
     };
-    let last = machine
-        .runs()
-        .filter(is_job)
-        .rfind(|it| !it.is_running() || it.run.began_us + HANGING_US < now_us);
+    let mut jobs = machine.runs().filter(is_job);
+    let last = jobs.rfind(|it| !it.is_running() || it.run.began_us + HANGING_US < now_us);
     let Some(client) = last.filter(|it| it.run.code != Some(0)) else { return Vec::new() };
 
     let error = &client.run.error;
@@ -393,16 +379,8 @@ pub(crate) fn explain_job(machine: super::Machine<'_>, is_in_pod: bool) -> Vec<F
     };
     let mut first = Finding::new(&client.label(), LinkState::Fails, text);
     first.notes.extend(client.tip().filter(|_| findings.is_empty()));
-    let is_local = ["", "127.0.0.1", "localhost"].contains(
-        &client
-            .value("endpoints")
-            .rsplit('/')
-            .next()
-            .unwrap_or_default()
-            .split(':')
-            .next()
-            .unwrap_or_default(),
-    );
+    let is_loopback = |url| Some(Url::parse(url)?.target(machine)?.is_loopback);
+    let is_local = client.values("endpoints").all(|it| is_loopback(it) == Some(true));
     if is_in_pod
         && is_local
         && first.notes.is_empty()

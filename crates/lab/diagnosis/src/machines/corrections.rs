@@ -2,7 +2,6 @@
 
 use host_query::command_line::Change as LineChange;
 use primitives::Micros;
-use timeline::facts::TypedLine;
 
 use super::files::{Line, file_name, numbered_lines};
 use super::finding::Restart;
@@ -53,24 +52,14 @@ impl<'m> Program<'m> {
                     numbered_lines(&self.machine.file(&path)?.text).find(|it| is_start(it.text))?;
                 Some((path, line))
             })?;
-        let command = match self.starter {
-            Starter::Kubelet => self.machine.insert_line(
-                &path,
-                number,
-                &format!("{}- --{name}={value}", line.split('-').next()?),
-            ),
-            _ => {
-                let program = line.split(' ').next()?;
-                self.machine.replace_in_line(
-                    &path,
-                    number,
-                    program,
-                    &format!("{program} --{name}={value}"),
-                )
-            }
-        };
-        // A configuration file replaces all flags.
-        (!self.has_config_file()).then_some(command)
+        Some(if self.is_static_pod() {
+            let item = format!("{}- --{name}={value}", line.split('-').next()?);
+            self.machine.insert_line(&path, number, &item)
+        } else {
+            let program = line.split(' ').next()?;
+            let new = format!("{program} --{name}={value}");
+            self.machine.replace_in_line(&path, number, program, &new)
+        })
     }
 
     fn correct_line(self, name: &str, value: &str) -> Option<Fix> {
@@ -82,11 +71,8 @@ impl<'m> Program<'m> {
         let is_exported =
             variable.as_ref().is_some_and(|(_, own)| own.is_some_and(|it| it != line));
         if is_local && (is_exported || (self.name == "etcdctl" && old.is_empty())) {
-            return Some(Fix::at_console(format!(
-                "export {}={}",
-                self.variable_name(name),
-                quote(value)
-            )));
+            let export = format!("export {}={}", self.variable_name(name), quote(value));
+            return Some(Fix::at_console(export));
         }
 
         let set = |name| self.correct(LineChange::Setting { name, value: value.into() });
@@ -99,15 +85,10 @@ impl<'m> Program<'m> {
         })
     }
 
-    /// The line that started it, unless that started several servers, which one correction cannot suit.
-    fn own_line(self) -> Option<&'m TypedLine> {
-        let is_sibling = |it: &Program<'_>| it.name == ETCD && it.run.author == self.run.author;
-        self.run.author.line().filter(|_| self.machine.all.runs().filter(is_sibling).count() < 2)
-    }
-
     /// Changes the line that started it.
     pub(crate) fn correct(self, change: LineChange) -> Option<Fix> {
-        let line = self.own_line().filter(|it| !change.candidates(&it.command).is_empty())?;
+        let line =
+            self.run.author.line().filter(|it| !change.candidates(&it.command).is_empty())?;
         Some(Fix { corrections: vec![(line.clone(), change)], ..Fix::default() })
     }
 
@@ -147,22 +128,16 @@ impl<'m> Program<'m> {
             };
             format!("{}={} ", self.variable_name(name), quote(&value))
         });
-        let api = self
-            .run
-            .env
-            .iter()
-            .filter(|it| it.name == "ETCDCTL_API")
-            .map(|_| "ETCDCTL_API=3 ".into());
-        let variables = String::from_iter(api.chain(variables));
+        let api = self.run.has_variable("ETCDCTL_API").then(|| "ETCDCTL_API=3 ".into());
+        let variables = String::from_iter(api.into_iter().chain(variables));
         Some(Fix::on(self.machine, format!("{variables}etcdctl {command}")))
     }
 
     /// Gives a setting the value that last worked.
     pub(super) fn revert(self, name: &str) -> Option<Fix> {
-        let good = self
-            .last_working()
-            .filter(|it| it.is_typed() == self.is_typed() && it.run.unit == self.run.unit)?
-            .value(name);
+        let is_alike =
+            |it: &Program<'_>| it.is_typed() == self.is_typed() && it.run.unit == self.run.unit;
+        let good = self.last_working().filter(is_alike)?.value(name);
         (!good.is_empty() && good != self.value(name)).then(|| self.set(name, good))?
     }
 

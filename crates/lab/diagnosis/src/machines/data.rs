@@ -1,9 +1,10 @@
 //! Explains which data a member serves: where its directory came from, and which restore is not in use.
 
 use why_data::ChainLink;
-use why_data::inspection::{Change, DataDir, Mount, Restored};
+use why_data::inspection::{Change, Mount, Restored};
 
 use super::files::{Line, is_within, numbered_lines, parent};
+use super::paths::blame_failure;
 use super::pending::explain_pending;
 use super::pods::replace_value;
 use super::program::Starter;
@@ -20,8 +21,16 @@ pub(crate) struct Origin<'m> {
     pub(crate) restore: Option<Program<'m>>,
 }
 
-fn data_dir(program: Program<'_>) -> Option<&DataDir> {
-    program.run.data_dir.as_ref()
+/// Whether two runs had the same data, wherever it has been moved.
+fn same_data(one: Program<'_>, other: Program<'_>) -> bool {
+    let dirs = one.run.data_dir.as_ref().zip(other.run.data_dir.as_ref());
+    dirs.is_some_and(|(one, other)| one.data == other.data)
+}
+
+/// Whether its data directory is a part of its container, and so ends with it.
+fn is_unmounted(server: Program<'_>) -> bool {
+    let place = server.run.container.as_ref().zip(server.data_dir());
+    place.is_some_and(|(container, dir)| is_within(dir, &container.root))
 }
 
 fn restores<'m>(all: &'m Machines<'m>) -> impl Iterator<Item = Program<'m>> {
@@ -31,19 +40,17 @@ fn restores<'m>(all: &'m Machines<'m>) -> impl Iterator<Item = Program<'m>> {
 pub(crate) fn origin(server: Program<'_>) -> Origin<'_> {
     let mut first = server;
     loop {
-        let Some(DataDir { path, data: Some(data) }) = data_dir(first) else {
+        if first.had_data() != Some(true) {
             return Origin { first, restore: None };
-        };
-        let is_source = |it: &Program<'_>| {
-            data_dir(*it).is_some_and(|it| it.data == Some(*data))
-                && it.run.began_us < first.run.began_us
-        };
+        }
+        let is_source =
+            |it: &Program<'_>| same_data(*it, first) && it.run.began_us < first.run.began_us;
         let restore = restores(server.machine.all)
             .filter(is_source)
             .max_by_key(|it| (it.machine.index == server.machine.index, it.run.began_us));
         // A start that failed early has left the directory as it was.
         let has_run = |it: &Program<'_>| it.run.failure.is_none() || it.run.served_as.is_some();
-        let is_same_dir = |it: &Program<'_>| data_dir(*it).is_some_and(|it| it.path == *path);
+        let is_same_dir = |it: &Program<'_>| it.data_dir() == first.data_dir();
         let is_same_member = |it: &Program<'_>| {
             it.run.served_as.is_some() && it.run.served_as == first.run.served_as
         };
@@ -58,7 +65,7 @@ pub(crate) fn origin(server: Program<'_>) -> Origin<'_> {
 /// A restore, as the cause of something.
 pub(super) fn blame_restore(restore: Program<'_>, finding: &mut Finding) {
     let revision = restore.run.restored.as_ref().map_or(0, |it| it.revision);
-    let dir = data_dir(restore).map_or("", |it| &it.path);
+    let dir = restore.data_dir().unwrap_or_default();
     let text = fill(
         "You restored revision {0} into `{1}` on {2}",
         &[&revision, &code(dir), &restore.machine.name()],
@@ -86,20 +93,16 @@ pub(crate) fn unused_restore<'m>(
     };
     let all = server.machine.all;
     let restore = restores(all).filter(has_key).max_by_key(|it| {
-        let is_named = data_dir(*it).is_some_and(|it| it.path == server.value("data-dir"));
-        let line_us = it.run.author.line().map(|it| it.time_us);
-        (
-            is_named && it.machine.index == server.machine.index,
-            line_us,
-            it.machine.index == server.machine.index,
-        )
+        let is_here = it.machine.index == server.machine.index;
+        let is_named = is_here && it.data_dir() == Some(server.value("data-dir"));
+        (is_named, it.run.author.line().map(|it| it.time_us), is_here)
     })?;
-    let data = data_dir(restore)?.data;
+    let data = restore.run.data_dir.as_ref()?.data;
     let is_user = |it: Program<'_>| {
         it.name == ETCD
             && it.run.began_us > restore.run.began_us
             && it.run.served_as.is_some()
-            && data_dir(it).is_some_and(|it| it.data == data)
+            && same_data(it, restore)
     };
     let place = |machine: Machine<'m>| {
         let path = &machine.inspection().files.iter().find(|it| it.data == data)?.path;
@@ -113,13 +116,8 @@ pub(crate) fn unused_restore<'m>(
 /// The lines of the volume that holds, or held, a static pod's data: its `mountPath` and its `path`.
 fn volume_lines<'m>(server: Program<'m>, text: &'m str) -> Option<[Line<'m>; 2]> {
     let value = |line: &'m str, key: &str| {
-        Some(
-            line.trim_start_matches([' ', '-'])
-                .strip_prefix(key)?
-                .trim()
-                .trim_matches(['"', '\''])
-                .trim_end_matches('/'),
-        )
+        let value = line.trim_start_matches([' ', '-']).strip_prefix(key)?;
+        Some(value.trim().trim_matches(['"', '\'']).trim_end_matches('/'))
     };
     let find = |key: &str, wanted: &str| {
         numbered_lines(text).find(|it| value(it.text, key) == Some(wanted))
@@ -128,11 +126,8 @@ fn volume_lines<'m>(server: Program<'m>, text: &'m str) -> Option<[Line<'m>; 2]>
     let mounts = || server.run.container.iter().flat_map(|it| &it.mounts);
     let dir = server.value("data-dir");
     let holds_certificates = |it: &Mount| {
-        server
-            .machine
-            .files
-            .iter()
-            .any(|file| is_within(&file.path, &it.outside) && !file.certificates.is_empty())
+        let mut files = server.machine.files.iter();
+        files.any(|file| is_within(&file.path, &it.outside) && !file.certificates.is_empty())
     };
     let own = mounts()
         .filter(|it| is_within(dir, &it.inside))
@@ -152,12 +147,9 @@ pub(super) fn use_dir(server: Program<'_>, dir: &str) -> Option<Fix> {
     let is_foreign = machine.files.iter().any(|it| is_within(&it.path, dir) && it.owner != *user)
         && user != "root";
     (!is_temporary(dir)).then_some(())?;
-    let chown = if is_foreign {
-        Fix::on(machine, format!("chown -R {} {}", quote(user), quote(dir)))
-    } else {
-        Default::default()
-    };
-    if data_dir(server)?.path == dir {
+    let chown = || Fix::on(machine, format!("chown -R {} {}", quote(user), quote(dir)));
+    let chown = is_foreign.then(chown).unwrap_or_default();
+    if server.data_dir()? == dir {
         return Some(chown.and(server.restart()));
     } else if !matches!(server.starter, Starter::Kubelet) {
         return Some(chown.and(server.set("data-dir", dir)?));
@@ -165,14 +157,10 @@ pub(super) fn use_dir(server: Program<'_>, dir: &str) -> Option<Fix> {
 
     let path = server.manifest_path();
     let [mount, host] = volume_lines(server, &machine.file(&path)?.text)?;
-    let edits = [(mount, server.value("data-dir")), (host, dir)]
-        .into_iter()
-        .filter(|(line, value)| !line.text.ends_with(&format!(" {value}")));
-    Some(
-        edits
-            .fold(chown, |fix, (line, value)| fix.and(replace_value(machine, &path, line, value)))
-            .and(server.restart_after_edit()),
-    )
+    let edits = [(mount, server.value("data-dir")), (host, dir)].into_iter();
+    let edits = edits.filter(|(line, value)| !line.text.ends_with(&format!(" {value}")));
+    let edits = edits.map(|(line, value)| replace_value(machine, &path, line, value));
+    Some(edits.fold(chown, Fix::and).and(server.restart_after_edit()))
 }
 
 /// Shows the lines that decide which directory a server uses. With `since_us`, blames those that have
@@ -186,24 +174,15 @@ fn show_dir_settings(server: Program<'_>, finding: &mut Finding, since_us: Optio
 
     let path = server.manifest_path();
     let lines = volume_lines(server, machine.text_at(&path, server.run.began_us));
-    let is_mounted = server
-        .run
-        .container
-        .as_ref()
-        .zip(data_dir(server))
-        .is_some_and(|(it, dir)| !is_within(&dir.path, &it.root));
+    let is_mounted =
+        server.run.container.is_some() && server.data_dir().is_some() && !is_unmounted(server);
     for (at, line) in lines.into_iter().flatten().enumerate() {
-        if since_us
-            .is_some_and(|it| !machine.text_at(&path, it).lines().any(|old| old == line.text))
-        {
+        let had_line = |time_us| machine.text_at(&path, time_us).lines().any(|it| it == line.text);
+        if !since_us.is_none_or(had_line) {
             machine.blame_line(finding, &path, server.run.began_us, line);
         }
-        finding.show(
-            machine,
-            &path,
-            line,
-            if at == 0 && !is_mounted { LineNote::MustHoldData } else { LineNote::Related },
-        );
+        let note = if at == 0 && !is_mounted { LineNote::MustHoldData } else { LineNote::Related };
+        finding.show(machine, &path, line, note);
     }
 }
 
@@ -211,31 +190,19 @@ fn show_dir_settings(server: Program<'_>, finding: &mut Finding, since_us: Optio
 /// that give the data back.
 pub(super) fn blame_missing_data(server: Program<'_>, finding: &mut Finding) -> Option<Fix> {
     let machine = server.machine;
-    let dir = &data_dir(server)?.path;
-    let is_kept = |it: &Program<'_>| {
-        it.run.served_as.is_some()
-            && !it
-                .run
-                .container
-                .as_ref()
-                .zip(data_dir(*it))
-                .is_some_and(|(it, dir)| is_within(&dir.path, &it.root))
-    };
-    let good = server.earlier().find(is_kept)?;
-    let old_dir = &data_dir(good)?.path;
+    let dir = server.data_dir()?;
+    let good = server.earlier().find(|it| it.run.served_as.is_some() && !is_unmounted(*it))?;
+    let span = good.run.began_us..server.run.began_us;
+    let old_dir = good.data_dir()?;
     if old_dir != dir {
         show_dir_settings(server, finding, Some(good.run.began_us));
         machine.file(&format!("{old_dir}/member"))?;
-        finding
-            .notes
-            .push(fill("The data that it had before is still in `{0}`", &[&code(old_dir)]));
+        let note = fill("The data that it had before is still in `{0}`", &[&code(old_dir)]);
+        finding.notes.push(note);
         return use_dir(server, old_dir);
     }
 
-    let is_reboot = |it: &Program<'_>| {
-        it.run.verb() == "reboot"
-            && (good.run.began_us..server.run.began_us).contains(&it.run.began_us)
-    };
+    let is_reboot = |it: &Program<'_>| it.run.verb() == "reboot" && span.contains(&it.run.began_us);
     if let Some(reboot) = machine.runs().rfind(is_reboot).filter(|_| is_temporary(dir)) {
         finding.blame_run(reboot, fill("You rebooted {0}", &[&machine.name()]));
         finding.notes.push(fill(
@@ -246,37 +213,35 @@ pub(super) fn blame_missing_data(server: Program<'_>, finding: &mut Finding) -> 
         return None;
     }
 
-    let is_within_span =
-        |it: &&Change| (good.run.began_us..server.run.began_us).contains(&it.time_us);
     let is_data = |it: &&Change| {
-        let is_whole = it.path == *dir
-            || it.path == format!("{dir}/member")
-            || it.path == format!("{dir}/member/wal");
+        let is_whole = it
+            .path
+            .strip_prefix(dir)
+            .is_some_and(|it| ["", "/member", "/member/wal"].contains(&it));
         // etcd creates these again without a record, so their history need not show a removal.
         is_whole && it.before.is_some() && !["chown", "chmod", ETCD].contains(&&*it.program)
     };
-    let removal = machine.inspection().changes.iter().filter(is_within_span).rfind(is_data)?;
+    let removal = machine.changes.iter().filter(|it| span.contains(&it.time_us)).rfind(is_data)?;
     let text = match removal.moved_to {
         Some(_) => machine.describe_removal(removal),
         None => fill("You removed the data of {0}", &[&code(server.value("name"))]),
     };
-    finding.blame(removal.time_us, &removal.author, text);
-    let moved = removal
-        .moved_to
-        .as_ref()
-        .filter(|to| removal.path == *dir && machine.file(to).is_some())?;
-    use_dir(server, moved)
+    finding.blame_change(removal, text);
+    let moved = removal.moved_to.as_ref().filter(|_| removal.path == dir);
+    use_dir(server, moved.filter(|to| machine.file(to).is_some())?)
 }
 
 /// A member began a new, empty cluster, although there was data for it.
 pub(crate) fn explain_empty_start(server: Program<'_>) -> Option<Finding> {
+    let all = server.machine.all;
     let Origin { first, restore: None } = origin(server) else { return None };
-    let dir = data_dir(first)
-        .filter(|it| it.data.is_none() && first.value("initial-cluster-state") != "existing")?;
+    let is_new =
+        first.had_data() == Some(false) && first.value("initial-cluster-state") != "existing";
+    let dir = first.data_dir().filter(|_| is_new)?;
 
     // With its old flags it gets its old IDs, and the leader may then send it everything.
     let had_ids = first.last_working().is_some_and(|it| it.run.served_as == first.run.served_as);
-    let peers = server.member().map_or(0, |at| server.machine.all.facts.members[at].peers.len());
+    let peers = server.member().map_or(0, |at| all.known(at).peers.len());
     (!had_ids || peers <= first.values("initial-cluster").count()).then_some(())?;
 
     // A first start is always empty. It is a fault only after a working run or a restore.
@@ -285,18 +250,15 @@ pub(crate) fn explain_empty_start(server: Program<'_>) -> Option<Finding> {
         || restore.is_some_and(|it| it.restore.run.began_us < first.run.began_us))
     .then_some(())?;
 
-    let is_unmounted =
-        first.run.container.as_ref().is_some_and(|it| is_within(&dir.path, &it.root));
-    let flag_dir = code(first.value("data-dir"));
-    let text = if is_unmounted {
+    let text = if is_unmounted(first) {
         fill(
             "Nothing is mounted at the data directory `{0}`, so etcd started empty inside its container",
-            &[&flag_dir],
+            &[&code(first.value("data-dir"))],
         )
     } else {
         fill(
             "etcd on {0} found no data in `{1}`, so it started empty, as a new cluster",
-            &[&server.machine.name(), &code(&dir.path)],
+            &[&server.machine.name(), &code(dir)],
         )
     };
     let mut finding = Finding::new(&server.label(), LinkState::Empty, text);
@@ -306,20 +268,13 @@ pub(crate) fn explain_empty_start(server: Program<'_>) -> Option<Finding> {
     let expects_it = |it: &&timeline::facts::Member| {
         it.peers.len() > 1 && it.peers.iter().any(|it| it.listener == server.member())
     };
-    let other = server
-        .machine
-        .all
-        .facts
-        .members
-        .iter()
-        .filter(|it| it.machine != server.machine.index)
-        .find(expects_it);
+    let mut others = all.facts.members.iter().filter(|it| it.machine != server.machine.index);
+    let other = others.find(expects_it);
     if let Some(other) =
         other.filter(|_| fix.is_none() && first.values("initial-cluster").count() == 1)
     {
-        ["initial-cluster", "initial-cluster-state"]
-            .into_iter()
-            .for_each(|it| server.show_setting(&mut finding, it));
+        server.show_setting(&mut finding, "initial-cluster");
+        server.show_setting(&mut finding, "initial-cluster-state");
         return Some(finding.with_note(fill(
             "Its `--initial-cluster` names only itself, so it is apart from {0}, which still has the old cluster. Remove the old member there, add it again, and start it empty, with the full list and `--initial-cluster-state existing`",
             &[&other.name],
@@ -328,6 +283,8 @@ pub(crate) fn explain_empty_start(server: Program<'_>) -> Option<Finding> {
 
     show_dir_settings(server, &mut finding, None);
     finding.fix = fix;
+    let is_failed_restore =
+        |it: &Program<'_>| it.run.verb() == "snapshot restore" && it.run.has_failed();
     if let Some(unused) = restore {
         // A restore while the old data was still being served may have been only a test of the backup.
         let last_us = first.last_working().and_then(|it| it.run.ended_us);
@@ -337,19 +294,12 @@ pub(crate) fn explain_empty_start(server: Program<'_>) -> Option<Finding> {
         }
         finding.notes.push(unused.describe_place());
         finding.chain.push(ChainLink { name: unused.path.into(), state: LinkState::NotInUse });
-        finding.fix = finding.fix.or_else(|| unused.switch_to(server));
-    } else if let Some(failed) = server
-        .machine
-        .all
-        .runs()
-        .filter(|it| it.run.verb() == "snapshot restore" && it.run.has_failed())
-        .last()
-    {
-        let text =
-            fill("An earlier `{0}` failed: `{1}`", &[&failed.name, &code(&failed.run.error)]);
-        finding.blame_run(failed, text);
+        let is_here = unused.machine.index == server.machine.index;
+        finding.fix = finding.fix.or_else(|| use_dir(server, unused.path).filter(|_| is_here));
+    } else if let Some(failed) = all.runs().filter(is_failed_restore).last() {
+        blame_failure(failed, &mut finding);
     } else if restores(server.machine.all).next().is_none()
-        && first.last_working().and_then(data_dir).is_some_and(|it| it.path != dir.path)
+        && first.last_working().and_then(Program::data_dir).is_some_and(|it| it != dir)
     {
         finding.notes.push(say("No restore has written that directory"));
     }
@@ -366,22 +316,10 @@ impl UnusedRestore<'_> {
         )
     }
 
-    /// One member of several must not get other data than the rest.
-    fn switch_to(self, server: Program<'_>) -> Option<Fix> {
-        let is_alone = self
-            .machine
-            .all
-            .running_members()
-            .all(|at| self.machine.all.known(at).peers.len() == 1)
-            && self.restore.values("initial-cluster").count() < 2;
-        use_dir(server, self.path)
-            .filter(|_| is_alone && self.machine.index == server.machine.index)
-    }
-
     /// There is no repair, because that would give up every write since the snapshot.
     pub(crate) fn explain(self, server: Program<'_>) -> Vec<Finding> {
         let UnusedRestore { restore, machine, path } = self;
-        let Some(DataDir { path: dir, .. }) = data_dir(server) else { return Vec::new() };
+        let Some(dir) = server.data_dir() else { return Vec::new() };
         let values: Values<'_> = &[&code(path), &machine.name(), &server.label(), &code(dir)];
         let text = if machine.index == server.machine.index && dir == path {
             fill(
@@ -407,7 +345,7 @@ impl UnusedRestore<'_> {
         if let Some(copy) = server.machine.changes.iter().rfind(is_copy).filter(|_| dir != path) {
             let text =
                 fill("You replaced `{0}` on {1}", &[&code(&database), &server.machine.name()]);
-            finding.blame(copy.time_us, &copy.author, text);
+            finding.blame_change(copy, text);
             finding.notes.push(say("The old WAL beside that file still has the later writes, and etcd applies them again. A restore must replace the whole data directory"));
         }
         if is_within(parent(path), dir) {
@@ -451,7 +389,7 @@ pub(crate) fn explain_unlinked(server: Program<'_>) -> Option<Finding> {
         &[&server.label(), &code(dir)],
     );
     let mut finding = Finding::new(&server.label(), LinkState::Missing, text);
-    finding.blame(removal.time_us, &removal.author, machine.describe_removal(removal));
+    finding.blame_change(removal, machine.describe_removal(removal));
     Some(finding)
 }
 

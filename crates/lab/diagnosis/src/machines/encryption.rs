@@ -32,12 +32,9 @@ impl<'m> Config<'m> {
 
     fn finding(&self, text: crate::Sentence) -> Finding {
         let machine = self.server.machine;
-        let mut finding = Finding::new(&self.path, LinkState::Misconfigured, text);
-        finding = finding.with_check(
-            &format!("cat {}", super::repair::quote(&self.path)),
-            texts("`{0}` shows the providers and their keys"),
-            "",
-        );
+        let command = format!("cat {}", super::repair::quote(&self.path));
+        let mut finding = Finding::new(&self.path, LinkState::Misconfigured, text)
+            .with_check(&command, texts("`{0}` shows the providers and their keys"));
         self.providers()
             .for_each(|(line, _)| finding.show(machine, &self.path, line, LineNote::Related));
         finding
@@ -46,9 +43,7 @@ impl<'m> Config<'m> {
     fn blame(&self, mut finding: Finding) -> Finding {
         let Program { machine, run, .. } = self.server;
         let edit = machine.last_edit(&self.path, run.began_us, &|file| Some(file.text.clone()));
-        if let Some(it) = edit {
-            it.blame(&mut finding);
-        }
+        edit.inspect(|it| it.blame(&mut finding));
         let changed = edit.and_then(|it| Some(lines_only_in(&it.after.text, &it.before?.text)));
         for line in changed.into_iter().flatten().take(4) {
             finding.show(machine, &self.path, line, LineNote::Changed);
@@ -72,11 +67,7 @@ pub(crate) fn explain_unreadable(kubectl: Program<'_>) -> Option<Finding> {
         finding.notes.push(say(
             "To end encryption, keep the flag, put `identity` first, and write all values again",
         ));
-        return Some(finding.with_error(error).with_check(
-            &format!("ps -o args -C {API_SERVER}"),
-            texts("`{0}` shows the flags with which it really runs"),
-            "",
-        ));
+        return Some(server.with_flags_check(finding.with_error(error)));
     };
 
     let was_plain = |it: Program<'_>| {
@@ -108,14 +99,8 @@ pub(crate) fn explain_unreadable(kubectl: Program<'_>) -> Option<Finding> {
 fn describe_key(config: &Config<'_>, value: &[u8]) -> Option<Finding> {
     let mut fields = value.split(|it| *it == b':').skip(4);
     let name = fields.next().filter(|_| fields.next().is_some())?;
-    let first = config
-        .text
-        .split("name:")
-        .nth(1)?
-        .split([',', '\n', '}'])
-        .next()?
-        .trim()
-        .trim_matches(['"', '\'']);
+    let first = config.text.split("name:").nth(1)?.split([',', '\n', '}']).next()?;
+    let first = first.trim().trim_matches(['"', '\'']);
     let values: Values<'_> = &[&crate::quote(name), &code(first)];
     Some(config.finding(if name == first.as_bytes() {
         fill("The value is encrypted with the key `{0}`, so only the API server can read it", &values[..1])

@@ -85,22 +85,16 @@ impl<'m> Route<'m, '_> {
             }
             _ => {
                 // Each URL has its own repair, and they must agree. The others have the same slip.
-                let Some(new) = Url::parse(right).filter(|it| it.host == self.url.host) else {
-                    let all = urls(client, self.flags)
-                        .into_iter()
-                        .map(|it| if it == self.text { right } else { it });
-                    return client.set(name, &Vec::from_iter(all).join(","));
-                };
-                let correct = |text: &str| match Url::parse(text) {
-                    Some(it) if (it.is_secure, it.port) == (self.url.is_secure, self.url.port) => {
-                        Url { host: it.host, ..new }.text()
-                    }
+                let new = Url::parse(right).filter(|it| it.host == self.url.host);
+                let has_slip =
+                    |it: &Url<'_>| (it.is_secure, it.port) == (self.url.is_secure, self.url.port);
+                let correct = |text: &str| match (new, Url::parse(text).filter(has_slip)) {
+                    (Some(new), Some(own)) => Url { host: own.host, ..new }.text(),
+                    (None, _) if text == self.text => right.into(),
                     _ => text.into(),
                 };
-                client.set(
-                    name,
-                    &Vec::from_iter(urls(client, self.flags).into_iter().map(correct)).join(","),
-                )
+                let all = Vec::from_iter(urls(client, self.flags).into_iter().map(correct));
+                client.set(name, &all.join(","))
             }
         }
     }
@@ -163,14 +157,13 @@ impl<'m> Route<'m, '_> {
     /// A client with a single URL fails with that server, although the cluster survives.
     fn note_other_servers(&self, finding: &mut Finding, stopped: Program<'m>) {
         let all = stopped.machine.all;
-        let served_as = stopped.run.served_as.or_else(|| stopped.last_working()?.run.served_as);
-        let has_leader = |it: Program<'_>| it.member().is_some_and(|at| all.state(at).leader != 0);
+
         let works = |it: &Program<'_>| match it.run.served_as.filter(|_| it.is_running()) {
             None => false,
             Some(own) if it.name == ETCD => {
-                has_leader(*it) && served_as.is_some_and(|it| it.cluster_id == own.cluster_id)
+                it.has_leader() && stopped.cluster_id() == Some(own.cluster_id)
             }
-            Some(_) => all.runs().any(|it| it.is_running() && has_leader(it)),
+            Some(_) => all.runs().any(|it| it.is_running() && it.has_leader()),
         };
         let others = all.iter().filter_map(|it| it.service(stopped.name)).filter(works);
         let names = Vec::from_iter(others.map(|it| it.machine.name())).join(", ");
@@ -344,13 +337,8 @@ impl<'m> Route<'m, '_> {
                     reached.program.run == server.run && reached.setting == listener.setting;
                 is_same.then(|| self.replace_url(&other.text()))?
             };
-            let server_end = End { program: server, flags };
-            findings.extend(tls::explain_handshake(
-                self.client_end(),
-                server_end,
-                url.host,
-                &rename,
-            ));
+            let end = End { program: server, flags };
+            findings.extend(tls::explain_handshake(self.client_end(), end, url.host, &rename));
         }
         findings
     }

@@ -92,10 +92,8 @@ impl End<'_> {
         // Each component has read its certificate or its kubeconfig at its start.
         let components = [super::ETCD, API_SERVER, "kube-controller-manager", "kube-scheduler"];
         let renew_all = || {
-            components
-                .into_iter()
-                .filter_map(|it| machine.service(it))
-                .fold(renew("all"), |fix, it| fix.and(it.restart()))
+            let servers = components.into_iter().filter_map(|it| machine.service(it));
+            servers.map(Program::restart).fold(renew("all"), Fix::and)
         };
         let kubeconfig =
             machine.file(KUBECONFIG).and_then(leaf).filter(|it| !is_valid_on(judge, it));
@@ -158,12 +156,6 @@ pub(crate) fn explain_kubelet(kubelet: Program<'_>) -> Option<Finding> {
         "`kubeadm certs renew` does not renew a kubelet's certificate. On a control plane node, remove `kubelet.conf`, run `kubeadm init phase kubeconfig kubelet` and restart the kubelet. A worker has to join again",
     );
     let faults = machine.all.faults(|it| it.kind == FaultKind::Clock { machine: machine.index });
-    Some(
-        kubelet
-            .with_log_check(Finding {
-                faults,
-                ..Finding::new(&kubelet.label(), LinkState::Rejected, text)
-            })
-            .with_note(note),
-    )
+    let finding = Finding { faults, ..Finding::new(&kubelet.label(), LinkState::Rejected, text) };
+    Some(kubelet.with_log_check(finding).with_note(note))
 }

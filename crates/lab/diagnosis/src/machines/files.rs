@@ -8,6 +8,7 @@ use crate::{LineNote, Sentence, code, fill};
 
 /// A text is followed through this many copies and moves.
 const COPIES_MAX: u8 = 4;
+/// Nobody would type a longer repair.
 const UNDONE_LINES_MAX: usize = 8;
 
 /// A change of a text file.
@@ -79,11 +80,9 @@ pub(super) fn lines_only_in<'t>(text: &'t str, other: &str) -> Vec<Line<'t>> {
     let is_new = |Line { text: line, .. }: &Line<'_>| {
         others.iter().position(|it| it == line).map(|at| others.remove(at)).is_none()
     };
-    let mut lines = Vec::from_iter(
-        numbered_lines(text).skip(same).collect::<Vec<_>>().into_iter().rev().filter(is_new),
-    );
-    lines.reverse();
-    lines
+    let later = Vec::from_iter(numbered_lines(text).skip(same));
+    let new = Vec::from_iter(later.into_iter().rev().filter(is_new));
+    new.into_iter().rev().collect()
 }
 
 impl<'m> Machine<'m> {
@@ -101,20 +100,19 @@ impl<'m> Machine<'m> {
         self.file_at(path, time_us).map_or("", |it| &it.text)
     }
 
+    pub(super) fn text(self, path: &str) -> &'m str {
+        self.text_at(path, Micros::MAX)
+    }
+
     /// The changes of a path that had an effect, the oldest first.
     pub(super) fn history(self, path: &str) -> Vec<Version<'m>> {
         let changes = Vec::from_iter(self.inspection().changes.iter().filter(|it| it.path == path));
         let results = changes.iter().skip(1).map(|it| it.before.as_ref()).chain([self.file(path)]);
-        let is_same = |before: &Option<File>, after: Option<&File>| {
-            *before == after.map(|file| File { data: None, ..file.clone() })
+        let versions = changes.iter().zip(results).map(|(change, after)| Version { change, after });
+        let has_effect = |it: &Version<'_>| {
+            it.change.before != it.after.map(|file| File { data: None, ..file.clone() })
         };
-        changes
-            .iter()
-            .copied()
-            .zip(results)
-            .filter(|(change, after)| !is_same(&change.before, *after))
-            .map(|(change, after)| Version { change, after })
-            .collect()
+        versions.filter(has_effect).collect()
     }
 
     /// The last change that took a path away, or a directory above it.
@@ -124,10 +122,8 @@ impl<'m> Machine<'m> {
         let own = self.history(path).into_iter().rfind(is_removal).map(|it| it.change);
         let moved_above = self.inspection().changes.iter().rfind(|it| {
             let rest = path.strip_prefix(&it.path).filter(|rest| rest.starts_with('/'));
-            it.moved_to
-                .as_ref()
-                .zip(rest)
-                .is_some_and(|(to, rest)| self.file(&format!("{to}{rest}")).is_some())
+            let moved = it.moved_to.as_ref().zip(rest);
+            moved.is_some_and(|(to, rest)| self.file(&format!("{to}{rest}")).is_some())
         });
         own.into_iter().chain(moved_above).max_by_key(|it| it.time_us)
     }
@@ -151,6 +147,12 @@ impl<'m> Machine<'m> {
         self.follow_edit(path, until_us, extract, COPIES_MAX)
     }
 
+    /// The same for the change that added or removed a line.
+    pub(super) fn line_edit(self, path: &str, time_us: Micros, line: Line<'_>) -> Option<Edit<'m>> {
+        let count = |file: &File| file.text.lines().filter(|it| *it == line.text).count();
+        self.last_edit(path, time_us, &|file| Some(count(file).to_string()))
+    }
+
     fn follow_edit(
         self,
         path: &str,
@@ -161,16 +163,11 @@ impl<'m> Machine<'m> {
         // A file that was away for a while is compared with what it was before.
         let mut edits = Vec::new();
         let mut previous = None;
-        for Version { change, after } in
-            self.history(path).into_iter().filter(|it| it.change.time_us <= until_us)
-        {
+        let versions = self.history(path).into_iter().filter(|it| it.change.time_us <= until_us);
+        for Version { change, after } in versions {
             previous = change.before.as_ref().or(previous);
-            edits.extend(after.map(|after| Edit {
-                machine: self,
-                change,
-                before: previous,
-                after,
-            }));
+            let before = previous;
+            edits.extend(after.map(|after| Edit { machine: self, change, before, after }));
         }
         let edit = edits
             .into_iter()
@@ -183,14 +180,11 @@ impl<'m> Machine<'m> {
                 && (machine.index == self.index || other.author != edit.change.author)
                 && machine.text_at(&other.path, time_us - 1) == edit.after.text
         };
-        let sources =
-            self.all.iter().filter(|_| copies_left > 0 && !edit.after.text.is_empty()).flat_map(
-                |machine| {
-                    let change =
-                        machine.inspection().changes.iter().rfind(|it| is_source(machine, it))?;
-                    machine.follow_edit(&change.path, time_us - 1, extract, copies_left - 1)
-                },
-            );
+        let machines = self.all.iter().filter(|_| copies_left > 0 && !edit.after.text.is_empty());
+        let sources = machines.flat_map(|machine| {
+            let change = machine.changes.iter().rfind(|it| is_source(machine, it))?;
+            machine.follow_edit(&change.path, time_us - 1, extract, copies_left - 1)
+        });
         let is_origin = |it: &Edit<'_>| {
             it.before
                 .is_some_and(|file| edit.before.is_none_or(|own| extract(own) == extract(file)))
@@ -206,16 +200,10 @@ impl<'m> Machine<'m> {
         time_us: Micros,
         line: Line<'_>,
     ) -> Option<Edit<'m>> {
-        let edit = self.last_edit(path, time_us, &|file| {
-            Some(file.text.lines().filter(|it| *it == line.text).count().to_string())
-        });
+        let edit = self.line_edit(path, time_us, line);
         let is_changed = edit.is_some_and(|it| it.before.is_some());
-        finding.show(
-            self,
-            path,
-            line,
-            if is_changed { LineNote::Changed } else { LineNote::Wrong },
-        );
+        let note = if is_changed { LineNote::Changed } else { LineNote::Wrong };
+        finding.show(self, path, line, note);
         edit.inspect(|edit| edit.blame(finding))
     }
 }
@@ -227,7 +215,7 @@ impl Edit<'_> {
         }
         let text =
             fill("You changed `{0}` on {1}", &[&code(&self.change.path), &self.machine.name()]);
-        finding.blame(self.change.time_us, &self.change.author, text);
+        finding.blame_change(self.change, text);
     }
 
     /// The commands that take it back in a file, or with `only` just its change of that line. `None`
@@ -241,19 +229,7 @@ impl Edit<'_> {
         };
         let added = lines_only_in(after, before);
         let removed = lines_only_in(before, after);
-        // A file that was overwritten cannot be put together again line by line.
-        let is_repeated = |at: usize| removed[..at].iter().any(|it| it.text == removed[at].text);
-        (removed.len() <= UNDONE_LINES_MAX && !(0..removed.len()).any(is_repeated)).then_some(())?;
-        // Nor can one whose other lines have been moved.
-        let kept = |text, changed: &[Line<'_>]| {
-            Vec::from_iter(
-                numbered_lines(text)
-                    .filter(|it| !changed.contains(it))
-                    .map(|it| it.text)
-                    .filter(|it| it.contains("--") || it.starts_with("Exec")),
-            )
-        };
-        (kept(before, &removed) == kept(after, &added)).then_some(())?;
+        (removed.len() <= UNDONE_LINES_MAX).then_some(())?;
         let is_wanted = |line: &str| only.is_none_or(|only| only == line);
 
         // Later lines go first, so that the numbers of the others stay valid.
@@ -268,10 +244,8 @@ impl Edit<'_> {
                 commands.push((find(*new)?, machine.sed(path, &format!("{}d", find(*new)?))));
             }
             for old in &removed {
-                let mut earlier = numbered_lines(before)
-                    .rev()
-                    .filter(|it| it.number < old.number && !removed.contains(it));
-                let anchor = earlier.next().map_or(Some(0), find)?;
+                let is_anchor = |it: &Line<'_>| it.number < old.number && !removed.contains(it);
+                let anchor = numbered_lines(before).rfind(is_anchor).map_or(Some(0), find)?;
                 commands.push((anchor, machine.insert_line(path, anchor, old.text)));
             }
         }
@@ -283,10 +257,7 @@ impl Edit<'_> {
 /// Two lines without the words that both begin and end with, if the first one's rest is found again.
 fn differing_words<'t>(one: &'t str, other: &'t str) -> (&'t str, &'t str) {
     let common = |one: &mut dyn Iterator<Item = &str>, other: &mut dyn Iterator<Item = &str>| {
-        one.zip(other)
-            .take_while(|(one, other)| one == other)
-            .map(|(one, _)| one.len())
-            .sum::<usize>()
+        one.zip(other).take_while(|it| it.0 == it.1).map(|it| it.0.len()).sum::<usize>()
     };
     let start = common(&mut one.split_inclusive(' '), &mut other.split_inclusive(' '));
     let [rest, other_rest] = [&one[start..], &other[start..]];

@@ -3,7 +3,7 @@
 use host_query::command_line::{self, quote};
 use primitives::Micros;
 use timeline::facts::{HostId, TypedLine};
-use why_data::inspection::{Author, Change};
+use why_data::inspection::Change;
 use why_data::{ChainLink, Check, Excerpt, ExcerptLine};
 
 use super::files::Line;
@@ -139,14 +139,15 @@ impl Finding {
         self
     }
 
-    /// `text` has `{0}` for the command, and may have `{1}` for a machine.
-    pub(super) fn with_check(
-        mut self,
-        command: &str,
-        text: &'static str,
-        machine: &str,
-    ) -> Finding {
-        let text = fill(text, &[&code(command), &machine]);
+    /// `text` has `{0}` for the command.
+    pub(super) fn with_check(mut self, command: &str, text: &'static str) -> Finding {
+        let text = fill(text, &[&code(command)]);
+        self.check.get_or_insert(Check { text, command: command.into() });
+        self
+    }
+
+    pub(super) fn with_log(mut self, command: &str, machine: Machine<'_>) -> Finding {
+        let text = fill("`{0}` on {1} shows the error", &[&code(command), &machine.name()]);
         self.check.get_or_insert(Check { text, command: command.into() });
         self
     }
@@ -167,11 +168,8 @@ impl Finding {
     pub(crate) fn with_tls_error(self, error: &str) -> Finding {
         let after = |cause: Cause| cause.subject(error)?.split(' ').next();
         let host = after(Cause::CertificateHost).or_else(|| after(Cause::CertificateWithoutHost));
-        if host.is_some_and(|host| !self.text.values.iter().any(|it| it == host)) {
-            self
-        } else {
-            self.with_error(error)
-        }
+        let is_other = host.is_some_and(|host| !self.text.values.iter().any(|it| it == host));
+        if is_other { self } else { self.with_error(error) }
     }
 
     /// The state of the link that it is about.
@@ -191,28 +189,38 @@ impl Finding {
         self
     }
 
-    pub(super) fn blame(&mut self, time_us: Micros, author: &Author, text: Sentence) {
-        self.add_blame(time_us, author, text, false);
+    pub(super) fn blame_input(&mut self, time_us: Micros, line: &TypedLine, text: Sentence) {
+        self.add_blame(time_us, Some(line), text, false);
+    }
+
+    pub(super) fn blame_change(&mut self, change: &Change, text: Sentence) {
+        self.add_blame(change.time_us, change.author.line(), text, false);
     }
 
     /// Blames a run of a program, such as `systemctl stop`.
     pub(super) fn blame_run(&mut self, program: Program<'_>, text: Sentence) {
-        self.blame(program.run.began_us, &program.run.author, text);
+        self.add_blame(program.run.began_us, program.run.author.line(), text, false);
     }
 
     pub(super) fn blame_start(&mut self, server: Program<'_>) {
         let text = fill("You started {0}", &[&server.label()]);
-        self.add_blame(server.run.began_us, &server.run.author, text, true);
+        self.add_blame(server.run.began_us, server.run.author.line(), text, true);
     }
 
     /// Blames the change that created a file.
     pub(super) fn blame_creation(&mut self, machine: Machine<'_>, change: &Change) {
         let text = fill("`{0}` was written on {1}", &[&code(&change.path), &machine.name()]);
-        self.add_blame(change.time_us, &change.author, text, true);
+        self.add_blame(change.time_us, change.author.line(), text, true);
     }
 
-    fn add_blame(&mut self, time_us: Micros, author: &Author, text: Sentence, is_creation: bool) {
-        let line = author.line().cloned();
+    fn add_blame(
+        &mut self,
+        time_us: Micros,
+        line: Option<&TypedLine>,
+        text: Sentence,
+        is_creation: bool,
+    ) {
+        let line = line.cloned();
         if !self.causes.iter().any(|it| it.line == line && it.text == text) {
             self.causes.push(Blame { time_us, line, text, is_creation });
         }
@@ -228,13 +236,10 @@ impl Finding {
     ) {
         let is_it = |it: &Excerpt| it.path == path && it.machine == machine.name();
         if !self.excerpts.iter().any(is_it) {
-            self.excerpts.push(Excerpt {
-                machine: machine.name().into(),
-                path: path.into(),
-                lines: Vec::new(),
-            });
+            let machine = machine.name().into();
+            self.excerpts.push(Excerpt { machine, path: path.into(), lines: Vec::new() });
         }
-        let is_present = machine.text_at(path, Micros::MAX).lines().any(|it| it == text);
+        let is_present = machine.text(path).lines().any(|it| it == text);
         let note = if is_present { note } else { LineNote::Replaced };
         let line = ExcerptLine { number, text: text.into(), note };
         self.excerpts.iter_mut().filter(|it| is_it(it)).for_each(|it| it.insert(line.clone()));
@@ -242,10 +247,7 @@ impl Finding {
 
     /// The command that shows a file on a real machine.
     pub(super) fn with_listing(self, path: &str) -> Finding {
-        self.with_check(
-            &format!("ls -ld {}", quote(path)),
-            texts("`{0}` shows whether it exists, and its owner"),
-            "",
-        )
+        let command = format!("ls -ld {}", quote(path));
+        self.with_check(&command, texts("`{0}` shows whether it exists, and its owner"))
     }
 }

@@ -20,39 +20,27 @@ pub(super) fn explain_mismatch(
     other: MemberIndex,
 ) -> Option<Finding> {
     // The stranger is the one without keys, or with fewer companions, or else the one that began later.
-    let companions = |at: MemberIndex| {
+    let cluster = |at: MemberIndex| {
         all.running_members()
-            .filter(|it| all.state(*it).cluster_id == all.state(at).cluster_id)
-            .count()
+            .filter(move |it| all.state(*it).cluster_id == all.state(at).cluster_id)
     };
+    let companions = |at: MemberIndex| cluster(at).count();
     let began_us = |at: MemberIndex| {
         all.member_program(at).map_or(0, |it| data::origin(it).first.run.began_us)
     };
     let is_edited = |at: MemberIndex| {
-        all.member_program(at).is_some_and(|it| {
-            ["initial-cluster", "initial-cluster-token"].iter().any(|name| it.has_changed(name))
-        })
+        all.member_program(at).is_some_and(|it| ID_FLAGS.iter().any(|name| it.has_changed(name)))
     };
     let is_current =
         |at: MemberIndex| all.member_program(at).is_none_or(|it| outdated_flag(it).is_none());
-    let [stranger, known] = match [one, other].map(|at| {
-        (
-            all.known(at).keys > 0,
-            companions(at).max(1),
-            is_current(at),
-            !is_edited(at),
-            std::cmp::Reverse(began_us(at)),
-        )
-    }) {
-        [first, second] if first < second => [one, other],
-        _ => [other, one],
+    let rank = |at: MemberIndex| {
+        let age = std::cmp::Reverse(began_us(at));
+        (all.known(at).keys > 0, companions(at).max(1), is_current(at), !is_edited(at), age)
     };
+    let [stranger, known] = if rank(one) < rank(other) { [one, other] } else { [other, one] };
     let server = all.member_program(stranger)?;
     // All members of the other cluster lead to the same finding.
-    let known = all
-        .running_members()
-        .find(|it| all.state(*it).cluster_id == all.state(known).cluster_id)
-        .unwrap_or(known);
+    let known = cluster(known).next().unwrap_or(known);
     let ids = [stranger, known].map(|at| format!("{:x}", all.state(at).cluster_id));
     let text = fill(
         "{0} has the cluster ID {1}, and {2} has {3}. They are separate clusters, which cannot work together",
@@ -88,23 +76,19 @@ pub(super) fn explain_mismatch(
         ));
     }
     let unused = [stranger, known].into_iter().filter_map(|at| all.member_program(at));
-    finding.notes.extend(
-        unused
-            .filter_map(data::explain_empty_start)
-            .flat_map(|it| [it.text].into_iter().chain(it.notes)),
-    );
-    Some(
-        finding
-            .with_fix(
-                rejoin(server, known)
-                    .filter(|_| cluster_count(all) <= 2 && companions(stranger) < 2),
-            )
-            .with_probe(Probe::CLUSTER_IDS),
-    )
+    let empty = unused.filter_map(data::explain_empty_start);
+    finding.notes.extend(empty.flat_map(|it| [it.text].into_iter().chain(it.notes)));
+
+    // A command can succeed while a further cluster stays apart.
+    let clusters = BTreeSet::from_iter(all.running_members().map(|at| all.state(at).cluster_id));
+    let fix = rejoin(server, known).filter(|_| clusters.len() <= 2 && companions(stranger) < 2);
+    Some(finding.with_fix(fix).with_probe(Probe::CLUSTER_IDS))
 }
 
-fn cluster_count(all: &Machines<'_>) -> usize {
-    BTreeSet::from_iter(all.running_members().map(|at| all.state(at).cluster_id)).len()
+fn describe_new_cluster() -> crate::Sentence {
+    say(
+        "A restore founds a new cluster. All members must be restored from the same snapshot, each with its own name and the same `--initial-cluster`",
+    )
 }
 
 /// The flags from which a cluster ID is computed.
@@ -126,23 +110,28 @@ fn tell_origin(server: Program<'_>, known: MemberIndex, finding: &mut Finding) {
     let all = server.machine.all;
     let Origin { first, restore } = data::origin(server);
     let other = all.member_program(known).map(data::origin);
-    let is_added = own_entry(server, all.known(known)).is_some_and(|peer| {
-        all.facts
-            .writes
-            .iter()
-            .any(|it| matches!(it.write.kind, WriteKind::MemberAdd { id, .. } if id == peer.id))
-    });
+    let is_added =
+        own_entry(server, all.known(known)).is_some_and(|it| all.addition(it.id).is_some());
 
     if let Some(restore) = restore {
         data::blame_restore(restore, finding);
         let theirs = other.and_then(|it| it.restore);
-        if let Some(it) = theirs {
-            data::blame_restore(it, finding);
-        }
-        finding.notes.push(match theirs.and_then(|theirs| ID_FLAGS.into_iter().find(|name| differs(restore, theirs, name))) {
-            Some(name) => fill("The restores differ in `{0}`, from which the ID is computed: `{1}` and `{2}`", &[&super::program::flag(name), &code(restore.value(name)), &code(theirs.map_or("", |it| it.value(name)))]),
-            None => say("A restore founds a new cluster. All members must be restored from the same snapshot, each with its own name and the same `--initial-cluster`"),
-        });
+        theirs.into_iter().for_each(|it| data::blame_restore(it, finding));
+        finding.notes.push(
+            match theirs
+                .and_then(|theirs| ID_FLAGS.into_iter().find(|name| differs(restore, theirs, name)))
+            {
+                Some(name) => fill(
+                    "The restores differ in `{0}`, from which the ID is computed: `{1}` and `{2}`",
+                    &[
+                        &super::program::flag(name),
+                        &code(restore.value(name)),
+                        &code(theirs.map_or("", |it| it.value(name))),
+                    ],
+                ),
+                None => describe_new_cluster(),
+            },
+        );
     } else if let Some(name) = outdated_flag(server) {
         finding.blame_start(first);
         let dir = code(server.value("data-dir"));
@@ -151,7 +140,7 @@ fn tell_origin(server: Program<'_>, known: MemberIndex, finding: &mut Finding) {
             &[&dir, &server.machine.name(), &super::program::flag(name), &code(first.value(name))],
         ));
         server.show_setting(finding, "data-dir");
-    } else if first.run.data_dir.as_ref().is_some_and(|it| it.data.is_some())
+    } else if first.had_data() == Some(true)
         || is_added
             && first.run != server.run
             && server.value("initial-cluster-state") == "existing"
@@ -241,11 +230,8 @@ pub(super) fn explain_loopback_peer(server: Program<'_>) -> Option<Finding> {
     let listens = server.value(PEER_URLS);
     (is_loopback(&stored) && !is_loopback(listens)).then_some(())?;
 
-    let update = format!(
-        "member update {:x} --peer-urls={}",
-        own.id,
-        quote(&listens.replace("0.0.0.0", &server.machine.address))
-    );
+    let urls = quote(&listens.replace("0.0.0.0", &server.machine.address));
+    let update = format!("member update {:x} --peer-urls={urls}", own.id);
     let command = format!("{}etcdctl {update}", api_choice(server));
     let text = fill(
         "The member list has the peer URL {0} for {1}, which no other machine can reach. The flags do not change that, but `{2}` does",
@@ -323,8 +309,5 @@ pub(crate) fn explain_split(all: &Machines<'_>, at: MemberIndex) -> Vec<Finding>
     );
     let mut finding = Finding::new(&known.name, LinkState::OtherCluster, text);
     data::blame_restore(restore, &mut finding);
-    let note = say(
-        "A restore founds a new cluster. All members must be restored from the same snapshot, each with its own name and the same `--initial-cluster`",
-    );
-    vec![finding.with_note(note).with_probe(Probe::PEERS)]
+    vec![finding.with_note(describe_new_cluster()).with_probe(Probe::PEERS)]
 }

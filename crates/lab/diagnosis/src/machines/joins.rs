@@ -43,8 +43,7 @@ pub(super) fn own_entry<'m>(server: Program<'_>, cluster: &'m Member) -> Option<
 /// Makes a server a new member of a running cluster, in place of the one that it was.
 pub(super) fn rejoin(server: Program<'_>, member: MemberIndex) -> Option<Fix> {
     let machine = server.machine;
-    let facts = machine.all.facts;
-    let cluster = &facts.members[member];
+    let cluster = machine.all.known(member);
     let name = server.value("name");
     let url = server.value("initial-advertise-peer-urls");
     let entry = own_entry(server, cluster)
@@ -59,46 +58,35 @@ pub(super) fn rejoin(server: Program<'_>, member: MemberIndex) -> Option<Fix> {
     (!is_forced && (is_added || all.state(member).leader != 0)).then_some(())?;
 
     // A running etcd would start again by itself, with its old data, in the middle of the change.
-    let mut fix = Fix::default();
-    let dir = server.run.data_dir.as_ref()?;
-    let has_data = machine.file(&format!("{}/member/wal", dir.path)).is_some()
-        || dir.data.is_some()
-        || server.is_running();
+
+    let data = format!("{}/member", server.data_dir()?);
+    let has_data =
+        machine.file(&format!("{data}/wal")).is_some() || server.had_data()? || server.is_running();
     let path = server.manifest_path();
     let parked = machine.unused_path("/root/etcd.yaml");
-    let park = |from: &str, to: &str| Fix::on(machine, format!("mv {} {}", quote(from), quote(to)));
-    match server.starter {
-        Starter::Unit(unit) => {
-            fix = fix.and(Fix::on(machine, format!("systemctl stop {}", unit.name)))
-        }
+
+    let mut fix = match server.starter {
+        Starter::Unit(unit) => Fix::on(machine, format!("systemctl stop {}", unit.name)),
         Starter::Kubelet => {
-            fix = fix.and(park(&path, &parked)).and(Fix::at_console("sleep 10".into()))
+            machine.move_file(&path, &parked).and(Fix::at_console("sleep 10".into()))
         }
         Starter::Shell if server.is_running() => return None,
-        Starter::Shell => {}
-    }
+        Starter::Shell => Fix::default(),
+    };
 
     // Raft trusts a member to remember its log and its votes. One that does not needs a new ID.
     if !is_added {
         if let Some(entry) = entry {
-            fix = fix.and(ask_cluster(
-                machine.all,
-                member,
-                &format!("member remove {:x}", entry.id),
-            )?);
+            fix = fix.and(ask_cluster(all, member, &format!("member remove {:x}", entry.id))?);
         }
         // etcd adds a member only once the others have been connected for five seconds.
         fix = fix.and(Fix::at_console("sleep 6".into()));
-        fix = fix.and(ask_cluster(
-            machine.all,
-            member,
-            &format!("member add {} --peer-urls={}", quote(name), quote(url)),
-        )?);
+        let add = format!("member add {} --peer-urls={}", quote(name), quote(url));
+        fix = fix.and(ask_cluster(all, member, &add)?);
     }
 
     if has_data {
-        let data = format!("{}/member", dir.path);
-        fix = fix.and(park(&data, &machine.unused_path(&format!("{data}.old"))));
+        fix = fix.and(machine.move_file(&data, &machine.unused_path(&format!("{data}.old"))));
     }
 
     // A joining member checks its `--initial-cluster` against the list that it fetches.
@@ -117,7 +105,7 @@ pub(super) fn rejoin(server: Program<'_>, member: MemberIndex) -> Option<Fix> {
     }
     if matches!(server.starter, Starter::Kubelet) {
         edits.commands.iter_mut().for_each(|it| it.text = it.text.replace(&path, &parked));
-        edits = edits.and(park(&parked, &path));
+        edits = edits.and(machine.move_file(&parked, &path));
     }
     Some(fix.and(edits))
 }
@@ -178,12 +166,11 @@ pub(super) fn explain_bootstrap(server: Program<'_>) -> Vec<Finding> {
             finding
         }
         Some(entry) => {
-            let label =
-                |peer: &Peer| if peer == entry { name.to_string() } else { peer.name.clone() };
-            let pairs = cluster
-                .peers
-                .iter()
-                .flat_map(|peer| peer.urls.iter().map(move |url| (label(peer), url)));
+            let pairs = cluster.peers.iter().flat_map(|peer| {
+                peer.urls
+                    .iter()
+                    .map(move |url| (if peer == entry { name } else { &peer.name }, url))
+            });
             let mut wanted = Vec::from_iter(pairs);
             wanted.sort();
             let given = initial_cluster(server);
@@ -216,18 +203,15 @@ fn explain_own_entry(server: Program<'_>) -> Option<Finding> {
     let own = Vec::from_iter(pairs.iter().filter(|it| it.name == name).map(|it| it.url)).join(",");
     let by_url = pairs.iter().find(|it| it.url == advertised).map(|it| it.name);
     let fits_machine = |url: &str| {
-        server.values("listen-peer-urls").any(|it| {
-            Url::parse(it)
-                .zip(Url::parse(url))
-                .is_some_and(|(listen, url)| routes::accepts(server.machine, &listen, &url))
-        })
+        let mut listens = server.values("listen-peer-urls").filter_map(Url::parse);
+        Url::parse(url)
+            .is_some_and(|url| listens.any(|it| routes::accepts(server.machine, &it, &url)))
     };
-    let replace = |old: &str, new: &str| server.value("initial-cluster").replacen(old, new, 1);
+    let entry = format!("{name}={advertised}");
+    let replace = |old: String| server.value("initial-cluster").replacen(&old, &entry, 1);
 
-    let hosts = pairs
-        .iter()
-        .filter(|it| it.name == name)
-        .filter_map(|it| Url::parse(it.url)?.target(server.machine));
+    let namesakes = pairs.iter().filter(|it| it.name == name);
+    let hosts = namesakes.filter_map(|it| Url::parse(it.url)?.target(server.machine));
     let is_shared_name = hosts.clone().count() > 1
         && hosts.clone().any(|it| it.machine.index != server.machine.index);
 
@@ -250,11 +234,7 @@ fn explain_own_entry(server: Program<'_>) -> Option<Finding> {
             Some(listed)
                 if server.has_changed("initial-cluster") && !server.has_changed("name") =>
             {
-                (
-                    text,
-                    "initial-cluster",
-                    replace(&format!("{listed}={advertised}"), &format!("{name}={advertised}")),
-                )
+                (text, "initial-cluster", replace(format!("{listed}={advertised}")))
             }
             Some(listed) => (text, "name", listed.into()),
             None => (text, "initial-cluster", String::new()),
@@ -269,11 +249,7 @@ fn explain_own_entry(server: Program<'_>) -> Option<Finding> {
             _ if (fits_machine(&own) || is_default) && !own.contains("localhost") => {
                 (text, "initial-advertise-peer-urls", own)
             }
-            _ => (
-                text,
-                "initial-cluster",
-                replace(&format!("{name}={own}"), &format!("{name}={advertised}")),
-            ),
+            _ => (text, "initial-cluster", replace(format!("{name}={own}"))),
         }
     } else {
         return None;
@@ -295,7 +271,6 @@ fn explain_own_entry(server: Program<'_>) -> Option<Finding> {
         finding.notes.push(say("`--listen-peer-urls` needs that address too"));
     }
 
-    // A start with other wrong entries would store them.
     let others = pairs.iter().filter(|it| it.name != name).filter_map(|it| Url::parse(it.url));
     let unknown =
         Vec::from_iter(others.filter(|it| it.target(server.machine).is_none()).map(|it| it.host));
@@ -305,10 +280,7 @@ fn explain_own_entry(server: Program<'_>) -> Option<Finding> {
             &[&code(&unknown.join(", "))],
         ));
     }
-    let fix = Some(value)
-        .filter(|it| !it.is_empty() && unknown.is_empty())
-        .and_then(|value| server.set(wrong, &value));
-    Some(finding.with_fix(fix))
+    Some(finding.with_fix(server.set(wrong, &value).filter(|_| !value.is_empty())))
 }
 
 /// A joining member cannot reach a member that runs.
@@ -350,8 +322,7 @@ fn explain_no_answer(server: Program<'_>) -> Vec<Finding> {
         ));
         server.blame_setting(&mut finding, "initial-cluster-state");
     }
-    ["initial-cluster", "initial-cluster-state"]
-        .iter()
-        .for_each(|it| server.show_setting(&mut finding, it));
+    server.show_setting(&mut finding, "initial-cluster");
+    server.show_setting(&mut finding, "initial-cluster-state");
     vec![finding]
 }

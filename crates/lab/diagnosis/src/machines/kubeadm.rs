@@ -2,7 +2,7 @@
 //!
 //! It offers no repair: kubeadm leaves files behind, so the same command would fail again.
 
-use timeline::facts::{Port, WriteFact, WriteKind};
+use timeline::facts::Port;
 
 use super::files::{file_name, parent};
 use super::program::{KUBELET, Starter};
@@ -132,10 +132,8 @@ fn explain_components(kubeadm: Program<'_>, error: &str) -> Vec<Finding> {
     let was_stopped = |it: &Program<'_>| {
         it.name == KUBELET && !it.is_running() && it.run.ended_us > Some(kubeadm.run.began_us)
     };
-    let mut findings = own
-        .find(|it| has_failed_meanwhile(it) || was_stopped(it))
-        .map(services::explain_down)
-        .unwrap_or_default();
+    let failed = own.find(|it| has_failed_meanwhile(it) || was_stopped(it));
+    let mut findings = failed.map(services::explain_down).unwrap_or_default();
     if findings.is_empty() && Cause::WaitingForControlPlane.is_in(error) {
         let api_server = machine.service(API_SERVER).filter(|it| it.is_running());
         findings = api_server.map(super::starts::explain_lost_etcd).unwrap_or_default();
@@ -181,10 +179,8 @@ fn explain_stale_member(kubeadm: Program<'_>) -> Option<Finding> {
     let is_here = |url: &String| url.contains(&format!("/{}:", machine.address));
     let mut peers = facts.members[leader].peers.iter();
     let peer = peers.find(|it| it.has_joined && it.urls.iter().any(is_here))?;
-    let is_addition =
-        |it: &WriteFact| matches!(it.write.kind, WriteKind::MemberAdd { id, .. } if id == peer.id);
-    (!facts.writes.iter().any(|it| is_addition(it) && it.state.time_us > kubeadm.run.began_us))
-        .then_some(())?;
+    let addition = machine.all.addition(peer.id);
+    addition.is_none_or(|it| it.state.time_us <= kubeadm.run.began_us).then_some(())?;
 
     let text = fill(
         "etcd's list still has the member that {0} was before, so its new etcd got the old ID, but without the old log. Run `etcdctl member remove {1}` on another node, `kubeadm reset` on {0}, and join again",
@@ -202,11 +198,7 @@ fn explain_blocks(kubeadm: Program<'_>, name: &str) -> Vec<Finding> {
     let servers = kubeadm.machine.all.runs().filter(|it| it.name == name && it.is_running());
     let explain = |server: Program<'_>| {
         let url = routes::Url { is_secure: None, host: &server.machine.address, port: Port(port) };
-        let faults = Some(url.target(kubeadm.machine)?.blocks(kubeadm.machine))
-            .filter(|it| !it.is_empty())?;
-        let text = fill("So {0} cannot connect to {1}", &[&kubeadm.label(), &url.authority()]);
-        let mut finding =
-            Finding { faults, ..Finding::new(&url.authority(), LinkState::Unreachable, text) };
+        let mut finding = routes::explain_block(kubeadm, url, url.target(kubeadm.machine)?)?;
         finding.notes.extend((name == ETCD).then(|| {
             say("etcd needs the ports 2379 and 2380 open between the control plane nodes")
         }));

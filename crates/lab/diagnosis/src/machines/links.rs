@@ -38,10 +38,8 @@ pub(super) fn explain_links(server: Program<'_>) -> Vec<Finding> {
         Vec::from_iter(peer_urls(server).into_iter().flat_map(|it| explain_link(server, it)));
 
     // The others may have given up too, and a member that starts alone only waits again.
-    let mut restarts = server.restart();
-    for other in peer_servers(server).into_iter().filter(|it| !it.is_running()) {
-        restarts = restarts.and(other.restart());
-    }
+    let stopped = peer_servers(server).into_iter().filter(|it| !it.is_running());
+    let restarts = stopped.map(Program::restart).fold(server.restart(), Fix::and);
     if let Some(last) = findings.last_mut() {
         last.fix = last.fix.take().map(|it| it.and(restarts));
     }
@@ -115,16 +113,23 @@ pub(super) fn explain_deafness(
     let mut listens = listener.values(PEER_URLS).filter_map(Url::parse);
     (!listens.any(|it| routes::accepts(listener.machine, &it, &url))).then_some(())?;
 
+    Some(blame_listener(&dialer.label(), listener, text, url))
+}
+
+/// `url` is the parsed `text`, at which `dialer` looks for the server.
+pub(super) fn blame_listener(
+    dialer: &str,
+    server: Program<'_>,
+    text: &str,
+    url: Url<'_>,
+) -> Finding {
     let sentence = fill(
         "{0} looks for a member at {1}, but {2} listens for its peers only at {3}",
-        &[&dialer.label(), &code(text), &listener.label(), &code(listener.value(PEER_URLS))],
+        &[&dialer, &code(text), &server.label(), &code(server.value(PEER_URLS))],
     );
     let mut finding = Finding::new(&url.authority(), LinkState::Unreachable, sentence);
-    listener.blame_setting(&mut finding, PEER_URLS);
-    Some(
-        finding
-            .with_fix(listener.set(PEER_URLS, &text.replace(url.host, &listener.machine.address))),
-    )
+    server.blame_setting(&mut finding, PEER_URLS);
+    finding.with_fix(server.set(PEER_URLS, &text.replace(url.host, &server.machine.address)))
 }
 
 /// The handshakes between two servers have failed during the first one's run.
@@ -267,11 +272,8 @@ pub(crate) fn open_ports(machine: Machine<'_>, fault: &Fault) -> Option<Fix> {
 
     // Without a rule of its own to take back, the policy blocks, and each port needs a rule.
     if commands.is_empty() && blocked.iter().all(|it| it.to == machine.index) {
-        commands.extend(
-            blocked
-                .iter()
-                .map(|it| format!("iptables -I INPUT -p tcp --dport {} -j ACCEPT", it.port)),
-        );
+        let accept = |port| format!("iptables -I INPUT -p tcp --dport {port} -j ACCEPT");
+        commands.extend(blocked.iter().map(|it| accept(it.port)));
     }
     Some(commands.into_iter().map(|it| Fix::on(machine, it)).reduce(Fix::and)?.and(Fix::wait()))
 }

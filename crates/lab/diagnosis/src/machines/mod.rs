@@ -104,10 +104,8 @@ impl<'f> Machines<'f> {
                 executions.chain(changes.iter_mut().map(|it| (it.time_us, &mut it.author)))
             {
                 let running = spans.iter().filter(|(span, _)| span.contains(&time_us));
-                if let Some((_, line)) = running
-                    .max_by_key(|(span, _)| span.start())
-                    .filter(|_| *author == Author::Remote)
-                {
+                let latest = running.max_by_key(|(span, _)| span.start());
+                if let Some((_, line)) = latest.filter(|_| *author == Author::Remote) {
                     *author = Author::Line(line.clone());
                 }
             }
@@ -131,14 +129,10 @@ impl<'f> Machines<'f> {
 
         // A Pod is deleted only after its grace period, and a namespace takes its objects with it.
         let deleter = |key: &str, time_us: Micros| {
-            let events = reports().flat_map(|it| &it.events);
-            let created_us = || {
-                events
-                    .clone()
-                    .filter(|it| it.exists && it.key == key && it.time_us < time_us)
-                    .map(|it| it.time_us)
-                    .max()
-            };
+            let creations =
+                reports().flat_map(|it| &it.events).filter(|it| it.exists && it.key == key);
+            let created_us =
+                || creations.clone().map(|it| it.time_us).filter(|it| *it < time_us).max();
             let covers = |it: &&&Lookup| {
                 let name = &it.key[it.directory.len()..];
                 let is_within =
@@ -148,11 +142,8 @@ impl<'f> Machines<'f> {
                     && Some(it.time_us) > created_us()
             };
             let request = requests.iter().filter(covers).min_by_key(|it| it.time_us)?;
-            let mut runs = self
-                .facts
-                .runs
-                .iter()
-                .filter(|it| it.client.is_kubectl && it.began_us <= request.time_us);
+            let runs = self.facts.runs.iter().filter(|it| it.client.is_kubectl);
+            let mut runs = runs.filter(|it| it.began_us <= request.time_us);
             Some(runs.rfind(|it| self.get(it.machine).name() == request.machine)?.line.clone())
         };
         let to_fact = |event: &KeyEvent| {
@@ -196,6 +187,12 @@ impl<'f> Machines<'f> {
 
     pub(crate) fn running_members(&self) -> impl Iterator<Item = MemberIndex> + Clone {
         MemberIndex::of(&self.facts.now.members).filter(|at| self.state(*at).process.is_alive())
+    }
+
+    /// The last `member add` that gave a member this ID.
+    fn addition(&self, member: u64) -> Option<&'f WriteFact> {
+        let mut writes = self.facts.writes.iter();
+        writes.rfind(|it| matches!(it.write.kind, WriteKind::MemberAdd { id, .. } if id == member))
     }
 
     /// The positions of some of the world's faults.

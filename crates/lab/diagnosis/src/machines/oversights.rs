@@ -119,21 +119,14 @@ fn describe_failure(failure: Program<'_>) -> Sentence {
 
 /// The last change of a file, if it was a `sed` that matched nothing.
 fn futile_edit<'m>(machine: super::Machine<'m>, path: &str) -> Option<(&'m Change, Sentence)> {
-    let change = machine
-        .inspection()
-        .changes
-        .iter()
-        .rfind(|it| it.path == path)
-        .filter(|it| it.program == "sed")?;
+    let last = machine.inspection().changes.iter().rfind(|it| it.path == path);
+    let change = last.filter(|it| it.program == "sed")?;
     let text = fill(
         "`{0}` matched nothing, so it left `{1}` on {2} as it was",
         &[&code(&change.author.line()?.command), &code(path), &machine.name()],
     );
-    machine
-        .history(path)
-        .iter()
-        .all(|it| it.change.author != change.author)
-        .then_some((change, text))
+    let is_futile = machine.history(path).iter().all(|it| it.change.author != change.author);
+    is_futile.then_some((change, text))
 }
 
 fn operand_names(program: Program<'_>) -> impl Iterator<Item = &str> {
@@ -151,9 +144,7 @@ fn is_made_up_for(failure: Program<'_>) -> bool {
     let is_changed = |path: &str| {
         machine.history(path).last().is_some_and(|it| Some(it.change.time_us) > run.ended_us)
     };
-    let mut named = machine
-        .changes
-        .iter()
-        .filter(|it| operand_names(failure).any(|name| name == file_name(&it.path)));
+    let is_named = |it: &&Change| operand_names(failure).any(|name| name == file_name(&it.path));
+    let mut named = machine.changes.iter().filter(is_named);
     machine.runs().any(is_repetition) || named.any(|it| is_changed(&it.path))
 }

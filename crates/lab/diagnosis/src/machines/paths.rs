@@ -23,7 +23,7 @@ const SEARCH: u32 = 1;
 /// The refusal that the program's error is about. Programs also look for files that they do not need.
 pub(super) fn explain_refusal(program: Program<'_>) -> Option<Finding> {
     let error = &program.run.error;
-    let is_about_file = program.run.failure.as_ref().is_some_and(|it| it.kind == FailureKind::File);
+
     let is_reported = |refusal: RefusalKind| match refusal {
         RefusalKind::Denied => Cause::Denied.is_in(error),
         RefusalKind::Missing => Cause::MissingFile.is_in(error),
@@ -32,15 +32,10 @@ pub(super) fn explain_refusal(program: Program<'_>) -> Option<Finding> {
     // The search for the program itself has had its refusals too.
     let is_named = |path: &str| mentions(error, file_name(path)) && file_name(path) != program.name;
     let mut refusals = program.run.refusals.iter().rev();
-    let Refusal { path, kind: refusal } = refusals
-        .clone()
-        .find(|Refusal { path, kind: refusal }| is_reported(*refusal) && error.contains(path))
-        .or_else(|| {
-            refusals.find(|Refusal { path, kind: refusal }| {
-                (is_reported(*refusal) || (is_about_file && program.name == "curl"))
-                    && is_named(path)
-            })
-        })?;
+    let is_curl = program.name == "curl" && program.has_failed_with(FailureKind::File);
+    let exact = refusals.clone().find(|it| is_reported(it.kind) && error.contains(&it.path));
+    let Refusal { path, kind: refusal } = exact
+        .or_else(|| refusals.find(|it| (is_reported(it.kind) || is_curl) && is_named(&it.path)))?;
 
     let path = path.trim_end_matches(PROBE);
     let finding = match refusal {
@@ -48,13 +43,8 @@ pub(super) fn explain_refusal(program: Program<'_>) -> Option<Finding> {
             let mut finding = explain_missing(program, path, setting_of(program, path))?;
             // The program would fail at its next missing file.
             let others = file_settings(program).filter(|it| Some(*it) != setting_of(program, path));
-            for other in others.filter_map(|name| {
-                explain_missing(
-                    program,
-                    &absolute(&program.run.cwd, program.value(name)),
-                    Some(name),
-                )
-            }) {
+            let own_path = |name| absolute(&program.run.cwd, program.value(name));
+            for other in others.filter_map(|it| explain_missing(program, &own_path(it), Some(it))) {
                 finding.notes.push(other.text);
                 finding.also_needs(other.fix);
             }
@@ -117,12 +107,10 @@ pub(super) fn explain_missing(
     if let Some(name) = setting {
         program.show_setting(&mut finding, name);
     }
+    let operand = program.run.args.iter().find(|it| absolute(&program.run.cwd, it) == path);
     let use_instead = |other: &str| match setting {
         Some(name) => program.set(name, other),
-        None => program.correct(LineChange::value(
-            program.run.args.iter().find(|it| absolute(&program.run.cwd, it) == path)?,
-            other,
-        )),
+        None => program.correct(LineChange::value(operand?, other)),
     };
     let earlier = setting.and_then(|name| Some(program.last_working()?.value(name)));
     let earlier =
@@ -138,7 +126,6 @@ pub(super) fn explain_missing(
         (None, None)
     };
     // A relative path was probably meant for another directory.
-    let operand = program.run.args.iter().find(|it| absolute(&program.run.cwd, it) == path);
     let given =
         setting.map(|it| program.value(it)).or(operand.map(String::as_str)).unwrap_or_default();
     let is_relative = !given.is_empty() && !given.starts_with('/');
@@ -177,19 +164,15 @@ pub(super) fn find_missing<'m>(
     is_unlikely: &dyn Fn(&str) -> bool,
 ) -> (Option<Fix>, Option<&'m str>) {
     if let Some(change) = machine.removal(path) {
-        finding.blame(change.time_us, &change.author, machine.describe_removal(change));
+        finding.blame_change(change, machine.describe_removal(change));
         let moved =
             change.moved_to.as_ref().map(|to| format!("{to}{}", &path[change.path.len()..]));
         let moved = moved.filter(|it| machine.file(it).is_some());
-        let fix = moved.map(|from| match machine.file(&change.path) {
-            None => format!(
-                "mv {} {}",
-                quote(change.moved_to.as_ref().unwrap_or(&from)),
-                quote(&change.path)
-            ),
-            Some(_) => format!("mv {} {}", quote(&from), quote(path)),
+        let fix = moved.map(|from| match (machine.file(&change.path), &change.moved_to) {
+            (None, Some(to)) => machine.move_file(to, &change.path),
+            _ => machine.move_file(&from, path),
         });
-        return (fix.map(|command| Fix::on(machine, command)), None);
+        return (fix, None);
     }
 
     blame_failed_creation(machine, file_name(path), finding);
@@ -220,10 +203,13 @@ fn blame_failed_creation(machine: Machine<'_>, name: &str, finding: &mut Finding
 
     let failures = machine.all.runs().filter(|it| it.is_typed() && it.run.has_failed());
     if let Some(creator) = failures.filter(creates).max_by_key(|it| it.run.began_us) {
-        let text =
-            fill("An earlier `{0}` failed: `{1}`", &[&creator.name, &code(&creator.run.error)]);
-        finding.blame_run(creator, text);
+        blame_failure(creator, finding);
     }
+}
+
+pub(super) fn blame_failure(earlier: Program<'_>, finding: &mut Finding) {
+    let text = fill("An earlier `{0}` failed: `{1}`", &[&earlier.name, &code(&earlier.run.error)]);
+    finding.blame_run(earlier, text);
 }
 
 /// Looks for a file that was never at its path: in another directory, under a similar name, and on
@@ -320,14 +306,11 @@ fn explain_unmounted(
             &[&code(outside), &code(inside)],
         ));
         let has_it = |line: &str| line.split([' ', ',', '}', '"']).any(|it| it == wrong);
-        let line =
-            numbered_lines(program.machine.text_at(&manifest, u64::MAX)).find(|it| has_it(it.text));
+        let line = numbered_lines(program.machine.text(&manifest)).find(|it| has_it(it.text));
         finding.fix = line.map(|line| {
             program.machine.blame_line(&mut finding, &manifest, u64::MAX, line);
-            program
-                .machine
-                .replace_in_line(&manifest, line.number, wrong, right)
-                .and(program.restart_after_edit())
+            let edit = program.machine.replace_in_line(&manifest, line.number, wrong, right);
+            edit.and(program.restart_after_edit())
         });
         return finding;
     }
@@ -348,15 +331,9 @@ fn explain_unmounted(
     let mount =
         format!(r"/^    volumeMounts:/a\    - {{name: {name}, mountPath: {dir}, readOnly: true}}");
     let volume = format!(r"/^  volumes:/a\  - {{name: {name}, hostPath: {{path: {dir}}}}}");
-    let fix = [volume, mount]
-        .map(|script| program.machine.sed(&manifest, &script))
-        .into_iter()
-        .reduce(Fix::and);
-    finding
-        .with_note(say(
-            "A static pod needs an entry under both `volumes` and `volumeMounts` for it",
-        ))
-        .with_fix(fix.map(|fix| fix.and(program.restart_after_edit())))
+    let fix = program.machine.sed(&manifest, &volume).and(program.machine.sed(&manifest, &mount));
+    let note = say("A static pod needs an entry under both `volumes` and `volumeMounts` for it");
+    finding.with_note(note).with_fix(Some(fix.and(program.restart_after_edit())))
 }
 
 /// Ignores groups, so it is asked only about an access that was refused.
@@ -368,12 +345,7 @@ fn permits(file: &File, user: &str, access: u32) -> bool {
 fn explain_denied(program: Program<'_>, path: &str) -> Option<Finding> {
     let machine = program.machine;
     let user = &program.run.user;
-    let data_dir = program
-        .run
-        .data_dir
-        .as_ref()
-        .map(|it| &*it.path)
-        .filter(|dir| is_within(path, dir) || is_within(dir, path));
+    let data_dir = program.data_dir().filter(|dir| is_within(path, dir) || is_within(dir, path));
 
     // The kernel checks the path from the top, so the highest name that refuses is the one to tell.
     let existing =
@@ -470,7 +442,7 @@ fn blame_ownership(
                 "You changed the owner or the mode of `{0}` on {1}",
                 &[&code(path), &machine.name()],
             );
-            finding.blame(change.time_us, &change.author, text);
+            finding.blame_change(change, text);
         }
         Some(Version { change, .. }) => finding.blame_creation(machine, change),
         None => {}
@@ -482,7 +454,7 @@ fn blame_ownership(
     } else if let Some(other) = program.earlier().find(|it| {
         it.is_typed()
             && it.run.user == file.owner
-            && it.run.data_dir.as_ref().is_some_and(|it| is_within(path, &it.path))
+            && it.data_dir().is_some_and(|dir| is_within(path, dir))
     }) {
         let text = fill(
             "You ran {0} as the user `{1}`, who owns the files that it created",

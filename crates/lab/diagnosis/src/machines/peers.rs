@@ -1,9 +1,9 @@
 //! Explains why members do not work together: one is down, is not where the others look for it,
 //! or fails their TLS checks.
 
-use timeline::facts::{FaultKind, Member, MemberIndex, Peer, WriteKind};
+use timeline::facts::{FaultKind, Member, MemberIndex, Peer};
 use why::model::{Model, SLOW_DISK_US};
-use why_data::inspection::{Author, FailureKind};
+use why_data::inspection::FailureKind;
 
 use super::data::{self, Origin};
 use super::finding::Command;
@@ -64,33 +64,21 @@ pub(super) fn ask_cluster(all: &Machines<'_>, at: MemberIndex, command: &str) ->
             server.file(name).is_some_and(|it| it.certificates.iter().any(|it| it.is_for_clients))
         };
         let prefix = if is_for_clients("cert-file") { "" } else { "peer-" };
-        for (variable, name) in [
-            ("CACERT", "trusted-ca-file".into()),
-            ("CERT", format!("{prefix}cert-file")),
-            ("KEY", format!("{prefix}key-file")),
-        ] {
-            line += &format!(
-                " ETCDCTL_{variable}={}",
-                quote(Some(server.value(&name)).filter(|it| !it.is_empty())?)
-            );
+        let [cert, key] = ["cert-file", "key-file"].map(|it| format!("{prefix}{it}"));
+        for (variable, name) in [("CACERT", "trusted-ca-file"), ("CERT", &cert), ("KEY", &key)] {
+            let path = Some(server.value(name)).filter(|it| !it.is_empty())?;
+            line += &format!(" ETCDCTL_{variable}={}", quote(path));
         }
     }
-    Some(Fix::of(Command {
-        machine: Some(server.machine.index),
-        text: format!("{line} etcdctl {command}"),
-        ..change
-    }))
+    let text = format!("{line} etcdctl {command}");
+    Some(Fix::of(Command { machine: Some(server.machine.index), text, ..change }))
 }
 
 pub(super) fn blame_addition(all: &Machines<'_>, peer: &Peer, finding: &mut Finding) {
-    let addition = all
-        .facts
-        .writes
-        .iter()
-        .rfind(|it| matches!(it.write.kind, WriteKind::MemberAdd { id, .. } if id == peer.id));
+    let addition = all.addition(peer.id);
     if let Some((addition, line)) = addition.and_then(|it| Some((it, it.line()?))) {
         let text = fill("You added a member with the peer URL {0}", &[&code(&peer.urls.join(","))]);
-        finding.blame(addition.state.time_us, &Author::Line(line.clone()), text);
+        finding.blame_input(addition.state.time_us, line, text);
     }
 }
 
@@ -110,18 +98,16 @@ pub(crate) fn explain_quorum(all: &Machines<'_>, at: MemberIndex) -> Vec<Finding
     // The model knows only the faults of the world. Where those explain nothing, the findings give
     // the count.
     let actual = model.actual();
+    let voters = known.peers.iter().filter(|it| !it.is_learner);
     let supporters = if findings.is_empty() || blamed.is_some() {
         actual.supporters(at).max(usize::from(state.process == ProcessState::Running))
     } else {
-        known
-            .peers
-            .iter()
-            .filter(|it| {
-                !it.is_learner && (it.id == state.id || explain_peer(all, at, it).is_empty())
-            })
+        voters
+            .clone()
+            .filter(|it| it.id == state.id || explain_peer(all, at, it).is_empty())
             .count()
     };
-    let voters = known.peers.iter().filter(|it| !it.is_learner).count();
+    let voters = voters.count();
     let text = match state.process {
         ProcessState::Paused => {
             fill("So {0} accepted the connection, but never read the request", &[&known.name])
@@ -181,7 +167,7 @@ fn explain_ignored_list(server: Program<'_>, known: &Member) -> Option<Finding> 
     let mut finding = Finding::new(&known.name, LinkState::Outdated, text);
     finding.blame_start(first);
     server.show_setting(&mut finding, "initial-cluster");
-    finding.notes.push(match server.run.served_as.or_else(|| server.last_working()?.run.served_as) {
+    finding.notes.push(match server.cluster_id() {
         None => say("That cluster never had a quorum, and so has no keys. Stop all members, empty their data directories, and start them again"),
         Some(_) => say("The list changes only with `etcdctl member add`, `update` and `remove`, which need a quorum at the old addresses. Without one, start a member with `--force-new-cluster`, or restore a snapshot"),
     });
@@ -193,10 +179,9 @@ pub(crate) fn explain_down_with_peers(server: Program<'_>) -> Vec<Finding> {
     let mut findings = services::explain_down(server);
     if !findings.iter().any(|it| it.has_link(&[LinkState::Unreachable, LinkState::Rejected])) {
         // A member that joins is about to leave its earlier peers behind.
-        let is_joining =
-            server.run.failure.as_ref().is_some_and(|it| it.kind == FailureKind::Bootstrap)
-                && server.value("initial-cluster-state") == "existing"
-                && cluster_of(server).is_some();
+        let is_joining = server.has_failed_with(FailureKind::Bootstrap)
+            && server.value("initial-cluster-state") == "existing"
+            && cluster_of(server).is_some();
         findings.extend(if is_joining { Vec::new() } else { explain_stopped_peers(server) });
     }
     findings
@@ -251,9 +236,7 @@ fn explain_stopped_peers(server: Program<'_>) -> Vec<Finding> {
         let own = server.machine.service(ETCD).filter(|it| !it.is_running() && it.has_run());
         return own.map(services::explain_down).unwrap_or_default();
     }
-    let cluster_id = |it: Program<'_>| {
-        Some(it.run.served_as.or_else(|| it.last_working()?.run.served_as)?.cluster_id)
-    };
+
     let others =
         all.iter().filter(|it| it.index != server.machine.index).filter_map(|it| it.service(ETCD));
     let mover = |it: Program<'_>| Some(it.machine.removal(&it.manifest_path())?.author.clone());
@@ -261,17 +244,18 @@ fn explain_stopped_peers(server: Program<'_>) -> Vec<Finding> {
         let is_listed = || {
             listed_servers(server).iter().flatten().any(|own| own.machine.index == it.machine.index)
         };
-        cluster_id(*it).map_or_else(
-            || cluster_id(server).is_none() && it.has_run() && is_listed(),
-            |id| Some(id) == cluster_id(server),
-        ) || mover(*it).is_some_and(|it| Some(it) == mover(server))
+        it.cluster_id() == server.cluster_id()
+            && (it.cluster_id().is_some() || it.has_run() && is_listed())
+            || mover(*it).is_some_and(|it| Some(it) == mover(server))
     };
     let others = others.filter(|it| server.name == ETCD && is_peer(it));
     let (running, stopped): (Vec<_>, Vec<_>) = others.partition(|it| it.is_running());
 
     // A running member knows better who still belongs to the cluster.
-    let is_leading = |it: &Program<'_>| it.member().is_some_and(|at| all.state(at).leader != 0);
-    if stopped.len() > running.len() && !running.iter().any(is_leading) && !server.is_forced() {
+    if stopped.len() > running.len()
+        && !running.iter().any(|it| it.has_leader())
+        && !server.is_forced()
+    {
         stopped.into_iter().flat_map(services::explain_down).collect()
     } else {
         Vec::new()
@@ -282,11 +266,8 @@ fn explain_stopped_peers(server: Program<'_>) -> Vec<Finding> {
 pub(crate) fn explain_unjoined(all: &Machines<'_>) -> Vec<Finding> {
     let leader = why::election::current_leader(all.facts);
     let unjoined = |at| {
-        all.known(at)
-            .peers
-            .iter()
-            .filter(|it| !it.has_joined)
-            .flat_map(move |it| explain_peer(all, at, it))
+        let peers = all.known(at).peers.iter().filter(|it| !it.has_joined);
+        peers.flat_map(move |it| explain_peer(all, at, it))
     };
     leader.into_iter().flat_map(unjoined).collect()
 }
@@ -297,10 +278,8 @@ pub(crate) fn explain_unreached(server: Program<'_>) -> Vec<Finding> {
     let waiting = all.running_members().filter(|at| Some(*at) != server.member()).find_map(|at| {
         let is_here = |peer: &&Peer| {
             let url = peer.urls.first().and_then(|it| Url::parse(it));
-            !peer.has_joined
-                && url
-                    .and_then(|it| it.target(server.machine))
-                    .is_some_and(|it| it.machine.index == server.machine.index)
+            let target = url.and_then(|it| it.target(server.machine));
+            !peer.has_joined && target.is_some_and(|it| it.machine.index == server.machine.index)
         };
         Some((at, all.known(at).peers.iter().find(is_here)?))
     });
@@ -374,19 +353,18 @@ impl Entry<'_> {
         self.all.state(self.at).leader != 0
     }
 
+    fn describe_removal(&self) -> crate::Sentence {
+        let id = format!("{:x}", self.peer.id);
+        let text = fill("It counts as a member until `etcdctl member remove {0}`", &[&id]);
+        if self.has_leader() { text } else { describe_lost_quorum() }
+    }
+
     /// The list is wrong, through `member add` or else through the first `--initial-cluster`.
     fn wrong_url(&self, text: crate::Sentence) -> Finding {
         let mut finding = Finding::new(&self.url.authority(), LinkState::Unreachable, text);
         blame_addition(self.all, self.peer, &mut finding);
         if !finding.causes.is_empty() && !self.peer.has_joined {
-            finding.notes.push(if self.has_leader() {
-                fill(
-                    "It counts as a member until `etcdctl member remove {0}`",
-                    &[&format!("{:x}", self.peer.id)],
-                )
-            } else {
-                describe_lost_quorum()
-            });
+            finding.notes.push(self.describe_removal());
         }
         if self.url.port == super::routes::CLIENT_PORT {
             finding.notes.push(say("2379 is the usual port for clients, and 2380 that for peers"));
@@ -404,29 +382,21 @@ impl Entry<'_> {
 
     /// The entry has the URL of the member itself, under another ID.
     fn explain_double(&self) -> Finding {
-        let text = fill(
-            "The list of {0} has a second member, {1}, at its own URL {2}. That one can never answer",
-            &[
-                &self.all.known(self.at).name,
-                &format!("{:x}", self.peer.id),
-                &code(&self.peer.urls[0]),
-            ],
-        );
-        let mut finding = Finding::new(&self.url.authority(), LinkState::Misconfigured, text);
-        blame_addition(self.all, self.peer, &mut finding);
-        let known = self.all.known(self.at);
-        let state = self.all.state(self.at);
-        if let Some(twin) = self
-            .all
-            .running_members()
-            .find(|it| *it != self.at && self.all.state(*it).id == state.id)
-        {
-            finding.notes = Vec::new();
-            finding.text = fill(
+        let Entry { all, at, peer, url } = *self;
+        let name = &all.known(at).name;
+        let is_twin = |it: &MemberIndex| *it != at && all.state(*it).id == all.state(at).id;
+        let text = match all.running_members().find(is_twin) {
+            Some(twin) => fill(
                 "{0} has the member ID of {1}, because the ID is a part of the data directory. Do not copy that between members: remove this one, add it again, and start it empty",
-                &[&known.name, &self.all.known(twin).name],
-            );
-        }
+                &[name, &all.known(twin).name],
+            ),
+            None => fill(
+                "The list of {0} has a second member, {1}, at its own URL {2}. That one can never answer",
+                &[name, &format!("{:x}", peer.id), &code(&peer.urls[0])],
+            ),
+        };
+        let mut finding = Finding::new(&url.authority(), LinkState::Misconfigured, text);
+        blame_addition(all, peer, &mut finding);
         finding
     }
 
@@ -446,26 +416,19 @@ impl Entry<'_> {
         let Entry { all, at, peer, url } = *self;
         let known = all.known(at);
         let listed = &peer.urls[0];
-        let text = fill(
-            "{0} looks for a member at {1}, but {2} listens for its peers only at {3}",
-            &[&known.name, &code(listed), &server.label(), &code(server.value(PEER_URLS))],
-        );
+        let deafness = super::links::blame_listener(&known.name, server, listed, url);
 
         // If the server itself advertises the listed URL, its listener is wrong, and not the list.
         let is_advertised = server.values("initial-advertise-peer-urls").any(|it| it == listed);
         if is_advertised && server.machine.index != known.machine {
-            let mut finding = Finding::new(&url.authority(), LinkState::Unreachable, text);
-            server.blame_setting(&mut finding, PEER_URLS);
-            return finding.with_fix(
-                server.set(PEER_URLS, &listed.replace(url.host, &server.machine.address)),
-            );
+            return deafness;
         }
 
         let advertised = quote(server.value("initial-advertise-peer-urls"));
         let update = format!("member update {:x} --peer-urls={advertised}", peer.id);
         let is_listed_member = server.member().is_some_and(|it| all.state(it).id == peer.id);
         let fix = ask_cluster(all, at, &update).filter(|_| is_listed_member);
-        self.wrong_url(text).with_fix(fix)
+        self.wrong_url(deafness.text).with_fix(fix)
     }
 
     /// Nothing on the machine would start an etcd.
@@ -478,9 +441,7 @@ impl Entry<'_> {
         let mut finding = Finding::new(&url.authority(), LinkState::Down, text);
         let is_loss = |kind: &FaultKind| {
             let FaultKind::Down { member: lost, .. } = *kind else { return false };
-            let known = all.known(lost);
-            let state = all.state(lost);
-            known.has_lost_machine && state.id == peer.id
+            all.known(lost).has_lost_machine && all.state(lost).id == peer.id
         };
         finding.faults.extend(all.facts.faults.iter().rposition(|it| is_loss(&it.kind)));
 
@@ -489,14 +450,7 @@ impl Entry<'_> {
             finding.notes.extend((!peer.is_learner).then(|| say("It counts for the quorum from `member add` on, and helps only once it has been started there")));
         }
         finding.notes.extend(describe_deleted_node(machine));
-        finding.with_note(if self.has_leader() {
-            fill(
-                "It counts as a member until `etcdctl member remove {0}`",
-                &[&format!("{:x}", peer.id)],
-            )
-        } else {
-            describe_lost_quorum()
-        })
+        finding.with_note(self.describe_removal())
     }
 }
 
@@ -509,7 +463,8 @@ pub(crate) fn explain_certificates(server: Program<'_>) -> Vec<Finding> {
 
 /// The faults of the handshakes between a server and a member, in both directions.
 pub(crate) fn explain_peer_tls(server: Program<'_>, other: MemberIndex) -> Vec<Finding> {
-    let Some(other) = server.machine.all.member_program(other) else { return Vec::new() };
+    let all = server.machine.all;
+    let Some(other) = all.member_program(other) else { return Vec::new() };
     let mut findings: Vec<Finding> = Vec::new();
     for (dialer, listener) in [(server, other), (other, server)] {
         let mut urls = listener.values("initial-advertise-peer-urls").filter_map(Url::parse);
@@ -517,17 +472,14 @@ pub(crate) fn explain_peer_tls(server: Program<'_>, other: MemberIndex) -> Vec<F
         let [client, server] = [dialer, listener].map(|program| End { program, flags: &tls::PEER });
 
         // The URL in the member list counts, whatever the flags say by now.
-        let known = dialer
-            .member()
-            .and_then(|at| own_entry(listener, &dialer.machine.all.facts.members[at]));
-        let listed =
-            dialer.member().into_iter().flat_map(|at| &dialer.machine.all.facts.members[at].peers);
-        let id = listener.member().map(|at| listener.machine.all.state(at).id);
-        let listed = listed
-            .filter(|it| {
-                Some(it.id) == id || it.listener.is_some() && it.listener == listener.member()
-            })
-            .chain(known);
+        let list = dialer.member().map(|at| all.known(at));
+        let is_listener = |peer: &&Peer| {
+            listener
+                .member()
+                .is_some_and(|at| peer.id == all.state(at).id || peer.listener == Some(at))
+        };
+        let listed = list.into_iter().flat_map(|it| &it.peers).filter(is_listener);
+        let listed = listed.chain(list.and_then(|it| own_entry(listener, it)));
         let Some(url) = listed.filter_map(|it| Url::parse(it.urls.first()?)).next().or(urls.next())
         else {
             continue;

@@ -4,22 +4,21 @@ use why_data::inspection::Unit;
 
 use super::files::{file_name, lines_only_in, numbered_lines};
 use super::finding::Restart;
-use super::pods::{explain_invalid_manifest, explain_kubelet};
+use super::pods::{describe_delay, explain_invalid_manifest, explain_kubelet};
 use super::program::{Starter, flag};
-use super::repair::quote;
+
 use super::services::{POD_START_US, explain_ignored_line};
 use super::{Finding, Fix, Program};
-use crate::{LineNote, LinkState, Values, code, fill, texts};
+use crate::{LineNote, LinkState, Values, code, fill};
 
 /// A forgotten copy of a manifest defines the same pod, and wins.
 pub(super) fn explain_shadow(server: Program<'_>) -> Option<Finding> {
     let machine = server.machine;
     let winner = &server.manifests().next_back()?.path;
-    let winning = machine.text_at(winner, u64::MAX);
+    let winning = machine.text(winner);
     let differs = |path: &str| {
-        [(machine.text_at(path, u64::MAX), winning), (winning, machine.text_at(path, u64::MAX))]
-            .iter()
-            .any(|it| !lines_only_in(it.0, it.1).is_empty())
+        let text = machine.text(path);
+        !lines_only_in(text, winning).is_empty() || !lines_only_in(winning, text).is_empty()
     };
     let loser = &server.manifests().find(|it| differs(&it.path))?.path;
     let text = fill(
@@ -27,14 +26,12 @@ pub(super) fn explain_shadow(server: Program<'_>) -> Option<Finding> {
         &[&code(winner), &code(file_name(loser))],
     );
     let mut finding = Finding::new(&server.label(), LinkState::Outdated, text).with_listing(winner);
-    if let Some(edit) = machine.last_edit(winner, u64::MAX, &|_| None) {
-        edit.blame(&mut finding);
-    }
-    for line in lines_only_in(machine.text_at(loser, u64::MAX), winning) {
+    machine.last_edit(winner, u64::MAX, &|_| None).inspect(|it| it.blame(&mut finding));
+    for line in lines_only_in(machine.text(loser), winning) {
         finding.show(machine, loser, line, LineNote::Ignored);
     }
     let parked = machine.unused_path(&format!("/root/{}", file_name(winner)));
-    let fix = Fix::on(machine, format!("mv {} {}", quote(winner), quote(&parked)));
+    let fix = machine.move_file(winner, &parked);
     Some(finding.with_fix(Some(fix.and(Fix::restart(machine, Restart::Manifest)))))
 }
 
@@ -42,8 +39,7 @@ pub(super) fn explain_shadow(server: Program<'_>) -> Option<Finding> {
 pub(super) fn explain_pending_edit(server: Program<'_>) -> Option<Finding> {
     let machine = server.machine;
     let (path, added, removed) = server.config_files().into_iter().find_map(|path| {
-        let [present, read] =
-            [u64::MAX, server.read_us(&path)].map(|time_us| machine.text_at(&path, time_us));
+        let [present, read] = [machine.text(&path), server.text_read(&path)];
         // systemd itself uses these, and needs no restart for them.
         let matters = |it: &super::files::Line<'_>| {
             !["Description=", "Documentation=", "WantedBy="]
@@ -58,7 +54,7 @@ pub(super) fn explain_pending_edit(server: Program<'_>) -> Option<Finding> {
     let values: Values<'_> = &[&code(&path), &machine.name(), &server.name];
     // A comment that was added after the reload does not count.
     let is_outdated = matches!(server.starter, Starter::Unit(Unit { outdated_since_us: Some(since_us), .. })
-        if !numbered_lines(machine.text_at(&path, *since_us)).map(|it| it.text).eq(numbered_lines(machine.text_at(&path, u64::MAX)).map(|it| it.text)));
+        if !numbered_lines(machine.text_at(&path, *since_us)).map(|it| it.text).eq(numbered_lines(machine.text(&path)).map(|it| it.text)));
     let text = match server.starter {
         _ if is_outdated && path.contains("/systemd/") => fill(
             "`{0}` on {1} has changed, but systemd uses the old version until `systemctl daemon-reload`",
@@ -71,17 +67,10 @@ pub(super) fn explain_pending_edit(server: Program<'_>) -> Option<Finding> {
     // Of several edits, one of the server's own flags or variables is the one that was meant.
     let lines = added.iter().chain(&removed).map(|it| it.text);
     let first = lines.min_by_key(|it| !it.contains("--") && !it.contains("ETCD_"))?;
-    if let Some(edit) =
-        machine.last_edit(&path, u64::MAX, &|file| Some(file.text.contains(first).to_string()))
-    {
-        edit.blame(&mut finding);
-    }
+    let edit = machine.last_edit(&path, u64::MAX, &|it| Some(it.text.contains(first).to_string()));
+    edit.inspect(|it| it.blame(&mut finding));
     added.into_iter().for_each(|line| finding.show(machine, &path, line, LineNote::Ignored));
-    Some(finding.with_fix(Some(server.restart())).with_check(
-        &format!("ps -o args -C {}", server.name),
-        texts("`{0}` shows the flags with which it really runs"),
-        "",
-    ))
+    Some(server.with_flags_check(finding.with_fix(Some(server.restart()))))
 }
 
 /// Why a running server does not have the settings that its files give it.
@@ -99,19 +88,11 @@ pub(crate) fn explain_pending(server: Program<'_>) -> Vec<Finding> {
         }
         Starter::Kubelet => {
             let is_recent = |it: &Finding| {
-                it.causes
-                    .iter()
-                    .any(|it| it.time_us + POD_START_US > server.machine.all.facts.now.time_us)
+                let now_us = server.machine.all.facts.now.time_us;
+                it.causes.iter().any(|it| it.time_us + POD_START_US > now_us)
             };
-            let text = fill(
-                "The kubelet on {0} has not started {1} again yet",
-                &[&server.machine.name(), &server.name],
-            );
-            let starting = pending.filter(is_recent).map(|it| Finding {
-                text,
-                fix: Some(server.restart_after_edit()),
-                ..it
-            });
+            let (text, fix) = (describe_delay(server), Some(server.restart_after_edit()));
+            let starting = pending.filter(is_recent).map(|it| Finding { text, fix, ..it });
             Vec::from_iter(
                 explain_shadow(server).or_else(|| explain_invalid_manifest(server)).or(starting),
             )
@@ -134,14 +115,10 @@ fn explain_unread_file(server: Program<'_>, unit: &Unit) -> Option<Finding> {
             && [".conf", ".env", ".yml", ".yaml", "/etcd"].iter().any(|end| path.ends_with(end))
     };
     let path = machine.inspection().changes.iter().rev().map(|it| &it.path).find(|path| {
-        is_candidate(path)
-            && !known.contains(path)
-            && machine.text_at(path, u64::MAX).lines().any(is_setting)
+        is_candidate(path) && !known.contains(path) && machine.text(path).lines().any(is_setting)
     });
     let path = path.filter(|_| server.name == super::ETCD)?;
-    let lines = Vec::from_iter(
-        numbered_lines(machine.text_at(path, u64::MAX)).filter(|it| is_setting(it.text)),
-    );
+    let lines = Vec::from_iter(numbered_lines(machine.text(path)).filter(|it| is_setting(it.text)));
     let has_variables = lines[0].text.starts_with("ETCD_");
     let remedy = if has_variables {
         format!("EnvironmentFile={path}")
@@ -169,19 +146,14 @@ fn explain_ignored_flag(server: Program<'_>) -> Option<Finding> {
     let name = ignored
         .max_by_key(|it| it.to_lowercase().contains("quota"))
         .filter(|_| server.has_config_file())?;
-    let machine = server.machine;
-    let spot = server.config_files().into_iter().find_map(|path| {
-        let line =
-            numbered_lines(machine.text_at(&path, u64::MAX)).find(|it| it.text.contains(&name))?;
-        Some((path, line))
-    });
+
     let text = fill(
         "With `--config-file`, etcd takes all its settings from `{0}`, so `{1}` has no effect",
         &[&code(server.config_files().last()?), &code(&name)],
     );
     let mut finding = Finding::new(&server.label(), LinkState::Outdated, text);
-    if let Some((path, line)) = spot {
-        finding.show(machine, &path, line, LineNote::Ignored);
+    if let Some((path, line)) = server.config_lines(false).find(|it| it.1.text.contains(&name)) {
+        finding.show(server.machine, &path, line, LineNote::Ignored);
     }
     Some(finding)
 }

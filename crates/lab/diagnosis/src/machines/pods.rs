@@ -4,12 +4,12 @@ use super::files::{Line, file_name, lines_only_in, numbered_lines};
 use super::finding::Restart;
 use super::paths::find_missing;
 use super::pending::explain_shadow;
-use super::program::KUBELET;
+use super::program::{KUBELET, NO_RUN};
 use super::routes::{METRICS_URLS, Url, accepts, listeners};
 use super::services::{POD_START_US, down, explain_down, lost_data_dir};
 use super::starts::{blame_changed_lines, explain_failure};
 use super::{Finding, Fix, Machine, Program};
-use crate::{Cause, LineNote, LinkState, code, fill, mentions, say, texts};
+use crate::{Cause, LineNote, LinkState, code, fill, mentions, say};
 
 pub(super) fn explain_pod(server: Program<'_>) -> Vec<Finding> {
     let mut findings = explain_pod_start(server);
@@ -86,22 +86,13 @@ fn explain_pod_start(server: Program<'_>) -> Vec<Finding> {
         let is_named = |line: &str| {
             line.split([' ', '"', '\'']).any(|word| word.len() > 3 && error.contains(word))
         };
-        finding.fix = blame_changed_lines(
-            Program { run: &super::program::NO_RUN, ..server },
-            &mut finding,
-            &is_named,
-        );
-        if Cause::NotExecuted
-            .subject(error)
-            .is_some_and(|it| it.split(':').next().is_some_and(|it| it.contains(' ')))
-        {
+        finding.fix =
+            blame_changed_lines(Program { run: &NO_RUN, ..server }, &mut finding, &is_named);
+        let program = Cause::NotExecuted.subject(error).and_then(|it| it.split(':').next());
+        if program.is_some_and(|it| it.contains(' ')) {
             finding.notes.push(say("No shell splits `command`, so the program and each argument need their own item of the list"));
         }
-        return vec![finding.with_check(
-            "journalctl -u kubelet",
-            texts("`{0}` on {1} shows the error"),
-            machine.name(),
-        )];
+        return vec![finding.with_log("journalctl -u kubelet", machine)];
     }
 
     // A failure from before a recent edit says nothing about the new manifest.
@@ -109,22 +100,22 @@ fn explain_pod_start(server: Program<'_>) -> Vec<Finding> {
     let is_new = changed_us > server.run.began_us
         && changed_us + POD_START_US > machine.all.facts.now.time_us;
     if server.run.has_failed() && !is_new {
-        return explain_shadow(server).map_or_else(
-            || explain_failure(server),
-            |shadow| {
-                let failures =
-                    explain_failure(server).into_iter().map(|it| it.with_fix(Some(Fix::default())));
-                failures.chain([shadow]).collect()
-            },
-        );
+        let failures = explain_failure(server);
+        let Some(shadow) = explain_shadow(server) else { return failures };
+        let failures = failures.into_iter().map(|it| it.with_fix(Some(Fix::default())));
+        return failures.chain([shadow]).collect();
     }
 
     if let Some(probe) = explain_probe(server).filter(|_| !is_new) {
         return vec![probe];
     }
-    let text =
-        fill("The kubelet on {0} has not started {1} again yet", &[&machine.name(), &server.name]);
-    vec![down(server, text).with_fix(Some(Fix::restart(machine, Restart::Kubelet)))]
+    let restart = Fix::restart(machine, Restart::Kubelet);
+    vec![down(server, describe_delay(server)).with_fix(Some(restart))]
+}
+
+pub(super) fn describe_delay(server: Program<'_>) -> crate::Sentence {
+    let values: crate::Values<'_> = &[&server.machine.name(), &server.name];
+    fill("The kubelet on {0} has not started {1} again yet", values)
 }
 
 /// Why no kubelet reads a static pod's manifest.
@@ -171,10 +162,8 @@ fn explain_missing_manifest(server: Program<'_>, path: &str) -> Finding {
     let mut finding = Finding::new(path, LinkState::Missing, text).with_listing(path);
     let (fix, _) = find_missing(machine, path, &mut finding, &|_| false);
     finding.fix = fix.map(|fix| fix.and(Fix::restart(machine, Restart::Manifest)));
-    if let Some(kubelet) = machine
-        .service(KUBELET)
-        .filter(|it| finding.causes.is_empty() && it.has_changed("staticPodPath"))
-    {
+    let kubelet = machine.service(KUBELET).filter(|_| finding.causes.is_empty());
+    if let Some(kubelet) = kubelet.filter(|it| it.has_changed("staticPodPath")) {
         kubelet.blame_setting(&mut finding, "staticPodPath");
         finding.fix = kubelet
             .setting_edit("staticPodPath")
@@ -199,7 +188,7 @@ pub(super) fn explain_invalid_manifest(server: Program<'_>) -> Option<Finding> {
     // The parser may notice a mistake some lines later, and a changed line counts only if it is near.
     let number =
         Cause::YamlLine.subject(error).and_then(|it| it.split(':').next()?.parse::<usize>().ok());
-    let present = machine.text_at(path, u64::MAX);
+    let present = machine.text(path);
     let changed = lines_only_in(present, machine.text_at(path, server.run.began_us));
     let nearest =
         number.and_then(|number| changed.iter().min_by_key(|it| it.number.abs_diff(number + 1)));
@@ -209,20 +198,12 @@ pub(super) fn explain_invalid_manifest(server: Program<'_>) -> Option<Finding> {
             |it| it.text == line,
         )
     };
-    finding.fix = blame_changed_lines(
-        Program { run: &super::program::NO_RUN, ..server },
-        &mut finding,
-        &is_suspect,
-    );
-    let named = numbered_lines(present).find(|it| Some(it.number) == number);
-    if let Some(line) = named {
+    let attempt = Program { run: &NO_RUN, ..server };
+    finding.fix = blame_changed_lines(attempt, &mut finding, &is_suspect);
+    if let Some(line) = numbered_lines(present).find(|it| Some(it.number) == number) {
         finding.show(machine, path, line, LineNote::Related);
     }
-    Some(finding.with_check(
-        "journalctl -u kubelet",
-        texts("`{0}` on {1} shows the error"),
-        machine.name(),
-    ))
+    Some(finding.with_log("journalctl -u kubelet", machine))
 }
 
 /// Replaces the value at the end of a manifest's line.
@@ -275,9 +256,7 @@ pub(crate) fn explain_probe(server: Program<'_>) -> Option<Finding> {
     };
     finding.fix = blame_changed_lines(server, &mut finding, &is_suspect);
     server.show_setting(&mut finding, METRICS_URLS);
-    for line in numbered_lines(machine.text_at(&manifest.path, u64::MAX))
-        .filter(|it| it.text.contains("ort:"))
-    {
+    for line in numbered_lines(machine.text(&manifest.path)).filter(|it| it.text.contains("ort:")) {
         finding.show(machine, &manifest.path, line, LineNote::Related);
     }
     Some(finding)

@@ -5,10 +5,11 @@ use std::sync::LazyLock;
 use primitives::Micros;
 use timeline::facts::{MemberIndex, TypedLine};
 use why_data::inspection::{
-    Author, Change, Execution, File, Manifest, Mount, Setting, ShellLine, Unit, UnitResult,
+    Author, Change, Execution, FailureKind, File, Manifest, Mount, Setting, ShellLine, Unit,
+    UnitResult,
 };
 
-use super::files::{Edit, Line, absolute, is_within};
+use super::files::{Edit, Line, absolute, is_within, numbered_lines};
 use super::{Finding, Machine};
 use crate::{LineNote, code, fill, mentions, texts};
 
@@ -61,10 +62,8 @@ impl<'m> Machine<'m> {
             it.name == name
                 && (it.run.invocation.is_some() || it.run.failure.is_some() || !it.is_typed())
         };
-        let last = self
-            .runs()
-            .filter(is_server)
-            .max_by_key(|it| (it.is_running(), !it.is_typed(), it.run.began_us));
+        let servers = self.runs().filter(is_server);
+        let last = servers.max_by_key(|it| (it.is_running(), !it.is_typed(), it.run.began_us));
 
         // A service that keeps failing is running for a moment at each attempt.
         let is_attempt = |it: &Program<'_>| {
@@ -102,12 +101,8 @@ impl<'m> Machine<'m> {
         let last = last.map(|own| {
             self.service(own.name).filter(|it| it.run.unit == own.run.unit).unwrap_or(own)
         });
-        last.or(Some(Program {
-            machine: self,
-            name: unit.name.trim_end_matches(".service"),
-            starter: Starter::Unit(unit),
-            run: &NO_RUN,
-        }))
+        let name = unit.name.trim_end_matches(".service");
+        last.or(Some(Program { machine: self, name, starter: Starter::Unit(unit), run: &NO_RUN }))
     }
 }
 
@@ -133,6 +128,29 @@ impl<'m> Program<'m> {
 
     pub(crate) fn is_running(self) -> bool {
         self.has_run() && self.run.ended_us.is_none()
+    }
+
+    pub(crate) fn has_failed_with(self, kind: FailureKind) -> bool {
+        self.run.failure.as_ref().is_some_and(|it| it.kind == kind)
+    }
+
+    /// The machine's path of its data directory.
+    pub(crate) fn data_dir(self) -> Option<&'m str> {
+        Some(&self.run.data_dir.as_ref()?.path)
+    }
+
+    /// Whether that had data at its start.
+    pub(super) fn had_data(self) -> Option<bool> {
+        Some(self.run.data_dir.as_ref()?.data.is_some())
+    }
+
+    /// The cluster in which it serves, or last served.
+    pub(super) fn cluster_id(self) -> Option<u64> {
+        Some(self.run.served_as.or_else(|| self.last_working()?.run.served_as)?.cluster_id)
+    }
+
+    pub(super) fn has_leader(self) -> bool {
+        self.member().is_some_and(|at| self.machine.all.state(at).leader != 0)
     }
 
     /// Whether systemd counts it as running, whatever its program is.
@@ -204,9 +222,8 @@ impl<'m> Program<'m> {
         let encloses = |it: &Execution| {
             it.pid <= self.run.pid && it.ended_us.is_none_or(|us| Some(us) >= self.run.ended_us)
         };
-        self.machine
-            .runs()
-            .rfind(|it| it.name == "sudo" && it.run.author == self.run.author && encloses(it.run))
+        let mut runs = self.machine.runs();
+        runs.rfind(|it| it.name == "sudo" && it.run.author == self.run.author && encloses(it.run))
     }
 
     /// The value with which it ran. Empty if there was none.
@@ -255,19 +272,15 @@ impl<'m> Program<'m> {
     /// The world's member that this etcd is, or was.
     pub(crate) fn member(self) -> Option<MemberIndex> {
         let dir = &self.run.data_dir.as_ref()?.path;
-        let members = &self.machine.all.facts.members;
-        members
-            .iter()
-            .rposition(|it| it.machine == self.machine.index && it.data_dir == *dir)
-            .map(MemberIndex::at)
+        let mut members = self.machine.all.facts.members.iter();
+        let at = members.rposition(|it| it.machine == self.machine.index && it.data_dir == *dir);
+        at.map(MemberIndex::at)
     }
 
     /// Its earlier runs on this machine, the latest first.
     pub(super) fn earlier(self) -> impl Iterator<Item = Program<'m>> {
-        self.machine
-            .runs()
-            .rev()
-            .filter(move |it| it.name == self.name && it.run.began_us < self.run.began_us)
+        let runs = self.machine.runs().rev();
+        runs.filter(move |it| it.name == self.name && it.run.began_us < self.run.began_us)
     }
 
     /// One that still runs is another server, whose settings were never this one's.
@@ -314,6 +327,18 @@ impl<'m> Program<'m> {
             is_config(it) && self.machine.file(it).is_some() && self.name != "kubectl"
         }));
         files
+    }
+
+    /// The lines that those files have now, or with `as_read` that they had for its last run.
+    pub(super) fn config_lines(self, as_read: bool) -> impl Iterator<Item = (String, Line<'m>)> {
+        self.config_files().into_iter().flat_map(move |path| {
+            let text = if as_read { self.text_read(&path) } else { self.machine.text(&path) };
+            numbered_lines(text).map(move |line| (path.clone(), line))
+        })
+    }
+
+    pub(super) fn text_read(self, path: &str) -> &'m str {
+        self.machine.text_at(path, self.read_us(path))
     }
 
     pub(crate) fn last_config_change(self) -> Option<&'m Change> {
@@ -380,10 +405,8 @@ impl<'m> Program<'m> {
         let edit = edits
             .filter(|it| it.before.is_some() || extract(it.after).is_some())
             .max_by_key(|it| it.change.time_us)?;
-        Some(SettingEdit {
-            edit,
-            old_value: edit.before.and_then(|it| it.setting(name)).map(|it| &*it.value),
-        })
+        let old_value = edit.before.and_then(|it| it.setting(name)).map(|it| &*it.value);
+        Some(SettingEdit { edit, old_value })
     }
 
     /// Whether a setting differs from that of its last run that worked.
@@ -411,24 +434,19 @@ impl<'m> Program<'m> {
     /// Shows the line of a wrong setting, and blames the input that gave it this value.
     pub(super) fn blame_setting(self, finding: &mut Finding, name: &str) {
         let edit = self.setting_edit(name).map(|it| it.edit);
-        let note = if edit.is_some_and(|it| it.before.is_some()) {
-            LineNote::Changed
-        } else {
-            LineNote::Wrong
-        };
+        let is_changed = edit.is_some_and(|it| it.before.is_some());
+        let note = if is_changed { LineNote::Changed } else { LineNote::Wrong };
         if let Some(it) = self.spot(name) {
             finding.show(self.machine, &it.path, it.line, note);
         }
 
         match (edit, self.variable(name)) {
-            (Some(edit), _) if edit.before.is_some() => {
+            (Some(edit), _) if is_changed => {
                 // The file may have the setting as a variable.
                 let [old, new] = [edit.before, Some(edit.after)].map(|it| it?.setting(name));
                 let is_added = old.is_none();
-                let variable = new
-                    .or(old)
-                    .and_then(|it| it.written.split('=').next())
-                    .filter(|it| it.starts_with("ETCD_"));
+                let key = new.or(old).and_then(|it| it.written.split('=').next());
+                let variable = key.filter(|it| it.starts_with("ETCD_"));
                 let written = variable.map_or_else(|| flag(name), String::from);
                 let values: [&dyn std::fmt::Display; 3] =
                     [&written, &code(&edit.change.path), &edit.machine.name()];
@@ -437,19 +455,13 @@ impl<'m> Program<'m> {
                     Some(_) => fill("You changed `{0}` in `{1}` on {2}", &values),
                     None => fill("You removed `{0}` from `{1}` on {2}", &values),
                 };
-                finding.blame(edit.change.time_us, &edit.change.author, text);
+                finding.blame_change(edit.change, text);
             }
             (Some(edit), _) => edit.blame(finding),
             (None, Some((variable, Some(line)))) if Some(line) != self.run.author.line() => {
-                finding.blame(
-                    line.time_us,
-                    &Author::Line(line.clone()),
-                    fill("You set `{0}`", &[&variable]),
-                );
+                finding.blame_input(line.time_us, line, fill("You set `{0}`", &[&variable]));
             }
-            _ if self.is_typed() && self.name == ETCD => {
-                finding.blame_start(self);
-            }
+            _ if self.is_typed() && self.name == ETCD => finding.blame_start(self),
             _ => {}
         }
     }
@@ -479,7 +491,12 @@ impl<'m> Program<'m> {
             }
             Starter::Shell => return finding,
         };
-        finding.with_check(&command, texts("`{0}` on {1} shows the error"), self.machine.name())
+        finding.with_log(&command, self.machine)
+    }
+
+    pub(super) fn with_flags_check(self, finding: Finding) -> Finding {
+        let command = format!("ps -o args -C {}", self.name);
+        finding.with_check(&command, texts("`{0}` shows the flags with which it really runs"))
     }
 }
 

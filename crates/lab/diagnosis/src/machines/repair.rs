@@ -202,6 +202,10 @@ impl Machine<'_> {
         paths.find(|it| self.file(it).is_none()).unwrap_or_default()
     }
 
+    pub(super) fn move_file(self, from: &str, to: &str) -> Fix {
+        Fix::on(self, format!("mv {} {}", quote(from), quote(to)))
+    }
+
     /// Replaces text in one line of a file.
     pub(super) fn replace_in_line(self, path: &str, number: usize, old: &str, new: &str) -> Fix {
         self.sed(path, &format!("{number}s|{}|{}|", escape(old, r"\|[*^$"), escape(new, r"\|&")))
@@ -215,11 +219,7 @@ impl Machine<'_> {
 
     pub(super) fn sed(self, path: &str, script: &str) -> Fix {
         let text = format!("sed -i {} {}", quote(script), quote(path));
-        Fix::of(Command {
-            machine: Some(self.index),
-            text,
-            edits: Some(path.into()),
-            member_change: None,
-        })
+        let edits = Some(path.into());
+        Fix::of(Command { machine: Some(self.index), text, edits, member_change: None })
     }
 }

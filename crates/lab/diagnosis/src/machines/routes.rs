@@ -304,11 +304,8 @@ pub(super) fn explain_missing_user(client: Program<'_>) -> Option<Finding> {
     );
     let mut finding = Finding::new(ETCD, LinkState::Denied, text);
     client.show_setting(&mut finding, "etcd-certfile");
-    let additions = client
-        .machine
-        .all
-        .runs()
-        .filter(|it| it.run.operands().first().is_some_and(|it| it == name));
+    let runs = client.machine.all.runs();
+    let additions = runs.filter(|it| it.run.operands().first().is_some_and(|it| it == name));
     finding.notes.extend(additions.filter_map(crate::advice::describe_added_user).last());
     Some(finding)
 }
@@ -325,11 +322,8 @@ pub(crate) fn explain_each_route(client: Program<'_>, flags: &ClientFlags) -> Ve
             let url = Url::parse(text)?;
             Some(client.machine.all.follow(|| explain_route(client, flags, text, url)))
         });
-        findings
-            .unwrap_or_default()
-            .into_iter()
-            .map(|it| it.behind(&client.label(), LinkState::Fails))
-            .collect()
+        let findings = findings.into_iter().flatten();
+        findings.map(|it| it.behind(&client.label(), LinkState::Fails)).collect()
     };
     urls(client, flags).into_iter().map(explain).collect()
 }
@@ -355,7 +349,11 @@ fn explain_route(
     }
 }
 
-fn explain_block(client: Program<'_>, url: Url<'_>, target: Target<'_>) -> Option<Finding> {
+pub(super) fn explain_block(
+    client: Program<'_>,
+    url: Url<'_>,
+    target: Target<'_>,
+) -> Option<Finding> {
     let faults = target.blocks(client.machine);
     let text = fill("So {0} cannot connect to {1}", &[&client.label(), &url.authority()]);
     let finding = Finding::new(&url.authority(), LinkState::Unreachable, text);

@@ -1,7 +1,7 @@
 //! Explains why a server is not running, and in particular why systemd does not run it.
 
 use timeline::facts::FaultKind;
-use why_data::inspection::{Author, Unit, UnitLoadError, UnitResult};
+use why_data::inspection::{File, Unit, UnitLoadError, UnitResult};
 
 use super::files::numbered_lines;
 use super::finding::Restart;
@@ -71,15 +71,13 @@ fn explain_unit(server: Program<'_>, unit: &Unit) -> Vec<Finding> {
 }
 
 fn explain_unstarted(server: Program<'_>, unit: &Unit) -> Finding {
-    let machine = server.machine;
-    let mut finding =
-        down(server, fill("`{0}` has not been started on {1}", &[&unit.name, &machine.name()]));
-    finding.fix = Some(server.restart());
-    finding.with_check(
-        &format!("systemctl status {}", server.name),
-        texts("`{0}` shows whether a service runs, and why not"),
-        "",
-    )
+    let text = fill("`{0}` has not been started on {1}", &[&unit.name, &server.machine.name()]);
+    with_status_check(server, down(server, text).with_fix(Some(server.restart())))
+}
+
+fn with_status_check(server: Program<'_>, finding: Finding) -> Finding {
+    let command = format!("systemctl status {}", server.name);
+    finding.with_check(&command, texts("`{0}` shows whether a service runs, and why not"))
 }
 
 /// If the lines at fault have been changed since, the failure is that of the old settings.
@@ -92,9 +90,8 @@ fn note_correction(server: Program<'_>, mut findings: Vec<Finding>) -> Vec<Findi
         let mut lines =
             own.flat_map(|it| it.lines.iter().map(move |line| (&it.path, line))).peekable();
         lines.peek().is_none() && finding.fix.is_none() && has_settings
-            || lines.any(|(path, line)| {
-                !server.machine.text_at(path, u64::MAX).lines().any(|it| it == line.text)
-            })
+            || lines
+                .any(|(path, line)| !server.machine.text(path).lines().any(|it| it == line.text))
     };
     if findings.iter().any(is_corrected) || has_settings {
         for finding in findings.iter_mut().filter(|it| is_corrected(it)) {
@@ -110,10 +107,7 @@ pub(crate) fn explain_missing_unit(machine: Machine<'_>, name: &str) -> Finding 
     let text = fill("{0} has no unit file for `{1}`", &[&machine.name(), &code(name)]);
     let mut finding = Finding::new(name, LinkState::Missing, text).with_listing(&path);
     let (fix, _) = find_missing(machine, &path, &mut finding, &|_| false);
-    if machine
-        .service(name.trim_end_matches(".service"))
-        .is_some_and(|it| matches!(it.starter, Starter::Kubelet))
-    {
+    if machine.service(name.trim_end_matches(".service")).is_some_and(Program::is_static_pod) {
         finding.notes.push(say("Here it is a static pod, which the kubelet runs from a manifest"));
     }
     finding.with_fix(fix.map(|fix| fix.and(Fix::restart(machine, Restart::Unit(name.into())))))
@@ -134,16 +128,11 @@ fn jobs<'m>(
 
 fn explain_masked(server: Program<'_>, unit: &Unit) -> Finding {
     let machine = server.machine;
-    let mut finding = down(
-        server,
-        fill("`{0}` on {1} is masked, or its file is empty", &[&unit.name, &machine.name()]),
-    );
+    let text = fill("`{0}` on {1} is masked, or its file is empty", &[&unit.name, &machine.name()]);
+    let mut finding = down(server, text);
     let path = unit.files.first().map_or("", String::as_str);
-    if let Some(edit) =
-        machine.last_edit(path, u64::MAX, &|file| Some(file.text.is_empty().to_string()))
-    {
-        edit.blame(&mut finding);
-    }
+    let edit = machine.last_edit(path, u64::MAX, &|file| Some(file.text.is_empty().to_string()));
+    edit.inspect(|it| it.blame(&mut finding));
     let was_masked = jobs(machine, unit, &["mask"]).next().is_some();
     let unmask = Fix::on(machine, format!("systemctl unmask {}", unit.name));
     finding.with_fix(was_masked.then(|| unmask.and(server.restart())))
@@ -162,8 +151,7 @@ fn explain_invalid_unit(server: Program<'_>, unit: &Unit) -> Finding {
     };
     finding.fix = blame_changed_lines(server, &mut finding, &is_named);
     for (path, number, _) in &unit.problems {
-        let line = numbered_lines(machine.text_at(path, server.read_us(path)))
-            .find(|it| it.number == *number as usize);
+        let line = numbered_lines(server.text_read(path)).find(|it| it.number == *number as usize);
         if let Some(line) = line {
             finding.show(machine, path, line, LineNote::Wrong);
         }
@@ -232,7 +220,7 @@ pub(super) fn explain_ignored_line(server: Program<'_>, unit: &Unit) -> Option<F
     // Two backslashes are one escaped backslash.
     let continues = |line: &str| (line.len() - line.trim_end_matches('\\').len()) % 2 == 1;
     let (path, breaks, problem) = unit.problems.iter().find_map(|(path, _, problem)| {
-        let lines = Vec::from_iter(numbered_lines(machine.text_at(path, server.read_us(path))));
+        let lines = Vec::from_iter(numbered_lines(server.text_read(path)));
         let pairs = lines
             .windows(2)
             .filter(|it| it[1].text.trim_start().starts_with("--") && !continues(it[0].text));
@@ -250,26 +238,20 @@ pub(super) fn explain_ignored_line(server: Program<'_>, unit: &Unit) -> Option<F
     }
     finding.notes.push(fill("systemd's message: `{0}`", &[&code(problem)]));
     let pair = [previous.text, line.text].join("\n");
-    if let Some(edit) = machine
-        .last_edit(path, server.read_us(path), &|file| Some(file.text.contains(&pair).to_string()))
-    {
-        edit.blame(&mut finding);
-    }
+    let has_pair = |file: &File| Some(file.text.contains(&pair).to_string());
+    machine.last_edit(path, server.read_us(path), &has_pair).inspect(|it| it.blame(&mut finding));
     breaks.iter().for_each(|(line, _)| finding.show(machine, path, *line, LineNote::Wrong));
     finding.show(machine, path, line, LineNote::Related);
 
-    let is_unchanged =
-        machine.text_at(path, u64::MAX) == machine.text_at(path, server.read_us(path));
     let script =
         Vec::from_iter(breaks.iter().map(|(line, _)| format!(r"{}s/[ \\]*$/ \\/", line.number)))
             .join("; ");
-    let fix = machine.sed(path, &script).and(server.restart());
-    Some(finding.with_fix(is_unchanged.then_some(fix)))
+    Some(finding.with_fix(Some(machine.sed(path, &script).and(server.restart()))))
 }
 
 /// The directory in which a server had its data, if that is gone.
 pub(super) fn lost_data_dir(server: Program<'_>) -> Option<&str> {
-    let dir = &server.run.data_dir.as_ref().filter(|_| server.run.served_as.is_some())?.path;
+    let dir = server.data_dir().filter(|_| server.run.served_as.is_some())?;
     (server.machine.file(&format!("{dir}/member")).is_none() && !dir.starts_with("/run/"))
         .then_some(dir)
 }
@@ -298,11 +280,8 @@ fn explain_stop(server: Program<'_>, unit: &Unit) -> Option<Finding> {
         server.run.has_failed() && server.run.ended_us < Some(stop.run.began_us)
     };
     let stop = stops.next().filter(|it| server.has_run() && !had_failed(it));
-    let reboot = machine
-        .runs()
-        .rfind(|it| it.run.verb() == "reboot")
-        .filter(is_later)
-        .filter(|_| server.has_run() && !unit.is_enabled);
+    let reboot = machine.runs().rfind(|it| it.run.verb() == "reboot").filter(is_later);
+    let reboot = reboot.filter(|_| server.has_run() && !unit.is_enabled);
     let values: Values<'_> = &[&unit.name, &machine.name()];
 
     let mut finding = down(server, fill("So `{0}` is not running on {1}", values));
@@ -311,13 +290,8 @@ fn explain_stop(server: Program<'_>, unit: &Unit) -> Option<Finding> {
         finding.blame_run(stop, fill("You stopped `{0}` on {1}", values));
         finding.is_plain_stop = true;
     } else {
-        let reboot = reboot?.run;
         finding.text = fill("`{0}` is not enabled on {1}, so it did not start at boot", values);
-        finding.blame(
-            reboot.began_us,
-            &reboot.author,
-            fill("You rebooted {0}", &[&machine.name()]),
-        );
+        finding.blame_run(reboot?, fill("You rebooted {0}", &[&machine.name()]));
         let mut disables = jobs(machine, unit, &["disable"]);
         if let Some(disable) = disables.rfind(|it| !it.run.has_found_nothing) {
             finding.blame_run(disable, fill("You disabled `{0}` on {1}", values));
@@ -325,11 +299,7 @@ fn explain_stop(server: Program<'_>, unit: &Unit) -> Option<Finding> {
         finding.fix =
             Some(Fix::on(machine, format!("systemctl enable {}", unit.name)).and(server.restart()));
     }
-    Some(finding.with_check(
-        &format!("systemctl status {}", server.name),
-        texts("`{0}` shows whether a service runs, and why not"),
-        "",
-    ))
+    Some(with_status_check(server, finding))
 }
 
 /// A member was killed or stopped by a command, and nothing has started it again.
@@ -370,7 +340,7 @@ fn explain_signal(server: Program<'_>) -> Option<Finding> {
     } else {
         fill("You stopped {0}", &[name])
     };
-    finding.blame(fault.state.time_us, &Author::Line(fault.inputs.last()?.clone()), text);
+    finding.blame_input(fault.state.time_us, fault.inputs.last()?, text);
     finding.is_plain_stop = true;
     Some(finding)
 }
@@ -393,11 +363,9 @@ fn explain_timeout(server: Program<'_>) -> Vec<Finding> {
             && it.run.ended_us.is_none_or(|us| us > server.run.began_us + POD_START_US)
     };
 
-    if links.is_empty() && server.machine.all.is_first_link() {
-        links = server
-            .member()
-            .map(|it| peers::explain_peers(server.machine.all, it))
-            .unwrap_or_default();
+    let all = server.machine.all;
+    if links.is_empty() && all.is_first_link() {
+        links.extend(server.member().into_iter().flat_map(|it| peers::explain_peers(all, it)));
     }
     findings.extend(links);
     let mut last = down(server, text).with_fix(Some(server.restart()));

@@ -34,20 +34,17 @@ fn is_shadowed(server: Program<'_>, variable: &str) -> bool {
     server.run.args.iter().any(|it| it.split('=').next() == Some(&flag_of(variable)))
 }
 
-fn show_flag(server: Program<'_>, finding: &mut Finding, flag: &str) {
-    for path in server.config_files() {
-        let lines = numbered_lines(server.machine.text_at(&path, u64::MAX));
-        for line in lines.filter(|it| mentions(it.text, flag)) {
-            finding.show(server.machine, &path, line, LineNote::Related);
-        }
-    }
+/// The common flag from which a name differs in at most two letters.
+fn similar_flag(name: &str) -> Option<&'static str> {
+    let distance = |it: &&str| strsim::levenshtein(it, name);
+    COMMON_FLAGS.split_whitespace().min_by_key(distance).filter(|it| distance(it) <= 2)
 }
 
 /// A backslash at the end of a unit's command has made the next setting one of its arguments.
 fn explain_swallowed_line(server: Program<'_>) -> Option<Finding> {
     let error = &server.run.error;
     server.config_files().iter().find_map(|path| {
-        let lines = Vec::from_iter(numbered_lines(server.machine.text_at(path, u64::MAX)));
+        let lines = Vec::from_iter(numbered_lines(server.machine.text(path)));
         let is_setting = |line: &str| line.starts_with(|c: char| c.is_uppercase() || c == '[');
         let pair = lines.windows(2).find(|it| {
             it[0].text.ends_with('\\') && is_setting(it[1].text) && error.contains(it[1].text)
@@ -86,21 +83,15 @@ pub(super) fn explain_quotes(server: Program<'_>) -> Option<Finding> {
 fn explain_empty_hosts(server: Program<'_>) -> Option<Finding> {
     let machine = server.machine;
     Cause::EmptyHost.is_in(&server.run.error).then_some(())?;
-    let path = server
-        .config_files()
-        .into_iter()
-        .find(|it| machine.text_at(it, server.read_us(it)).contains("//:"))?;
-    let mut finding = down(
-        server,
-        fill(
-            "The URLs in `{0}` on {1} have no host between `//` and the port",
-            &[&code(&path), &machine.name()],
-        ),
+    let path = server.config_files().into_iter().find(|it| server.text_read(it).contains("//:"))?;
+    let text = fill(
+        "The URLs in `{0}` on {1} have no host between `//` and the port",
+        &[&code(&path), &machine.name()],
     );
+    let mut finding = down(server, text);
 
     let time_us = server.read_us(&path);
-    let lines =
-        numbered_lines(machine.text_at(&path, time_us)).filter(|it| it.text.contains("//:"));
+    let lines = numbered_lines(server.text_read(&path)).filter(|it| it.text.contains("//:"));
     let edits = Vec::from_iter(
         lines.filter_map(|line| machine.blame_line(&mut finding, &path, time_us, line)),
     );
@@ -112,39 +103,28 @@ fn explain_empty_hosts(server: Program<'_>) -> Option<Finding> {
             "That is what a shell variable leaves if it is empty when the file is written",
         ));
     }
-    finding.fix = edits
-        .first()
-        .and_then(|it| it.undo(machine, &path, None))
-        .map(|it| it.and(server.restart_after_edit()));
-    Some(finding)
+    let undo = edits.first().and_then(|it| it.undo(machine, &path, None));
+    Some(finding.with_fix(undo.map(|it| it.and(server.restart_after_edit()))))
 }
 
 /// A URL to listen at has a host name.
 fn explain_host_names(server: Program<'_>) -> Option<Finding> {
     let error = &server.run.error;
     let host = Url::parse(Cause::NamedListener.subject(error)?.trim_end_matches(')'))?.host;
-    host.chars().all(|c| c.is_alphanumeric() || "-.".contains(c)).then_some(())?;
+    let is_name = host.chars().all(|c| c.is_alphanumeric() || "-.".contains(c));
+    (is_name && !host.is_empty()).then_some(())?;
     let text = fill(
         "{0} has the host name `{1}` in a URL to listen at. The `--listen-` URLs need an IP address, such as {2} or 0.0.0.0. Only the advertised URLs and `--initial-cluster` may have names",
-        &[
-            &server.label(),
-            &code(Some(host).filter(|it| !it.is_empty())?),
-            &server.machine.own_address(),
-        ],
+        &[&server.label(), &code(host), &server.machine.own_address()],
     );
 
-    let mut finding = down(server, text);
-    let mut fix = Some(Fix::default());
+    let mut finding = down(server, text).with_fix(Some(Fix::default()));
     for name in LISTEN_FLAGS.into_iter().filter(|it| server.intended_value(it).contains(host)) {
         server.blame_setting(&mut finding, name);
         let value = server.intended_value(name).replace(host, server.machine.own_address());
-        fix = fix.zip(server.set(name, &value)).map(|(fix, later)| fix.and(later));
+        finding.also_needs(server.set(name, &value));
     }
-    Some(
-        finding.with_fix(
-            fix.filter(|_| server.machine.names.get(host) == Some(&server.machine.address)),
-        ),
-    )
+    Some(finding)
 }
 
 /// The rule behind one of etcd's errors about its flags.
@@ -165,24 +145,17 @@ fn describe_rule(server: Program<'_>, error: &str) -> Option<Sentence> {
 
 /// systemd runs no shell. It expands only its own variables, and only in a command.
 pub(super) fn note_unexpanded(server: Program<'_>, finding: &mut Finding) {
-    let is_about_flags = server
-        .run
-        .failure
-        .as_ref()
-        .is_some_and(|it| it.kind == why_data::inspection::FailureKind::Flags);
+    let is_about_flags = server.has_failed_with(why_data::inspection::FailureKind::Flags);
     let values = server.run.args.iter().chain(server.run.env.iter().map(|it| &it.value));
-    if let Some(value) = values
-        .filter(|_| matches!(server.starter, Starter::Unit(_)))
-        .find(|it| it.contains(['$', '`']))
-    {
+    let mut values = values.filter(|_| matches!(server.starter, Starter::Unit(_)));
+    if let Some(value) = values.find(|it| it.contains(['$', '`'])) {
         return finding.notes.push(fill(
             "The program got `{0}` as it is written. systemd runs no shell, and expands variables only in `ExecStart=`",
             &[&code(value)],
         ));
     }
 
-    let texts =
-        Vec::from_iter(server.config_files().iter().map(|it| server.machine.text_at(it, u64::MAX)));
+    let texts = Vec::from_iter(server.config_files().iter().map(|it| server.machine.text(it)));
     let is_hinted = is_about_flags || Cause::EmptyValue.is_in(&finding.error);
     let lines = texts.iter().flat_map(|it| numbered_lines(it)).filter(|_| is_hinted);
     let names = lines
@@ -211,30 +184,23 @@ pub(super) fn explain_shadowed(server: Program<'_>) -> Option<Finding> {
         &[&server.label(), &variables.join(", ")],
     );
     let mut finding = down(server, text);
-    variables.iter().for_each(|it| show_flag(server, &mut finding, &flag_of(it)));
-    let is_expanded = |path: &String| {
-        variables.iter().any(|name| {
-            ["$", "${"]
-                .iter()
-                .any(|it| machine.text_at(path, u64::MAX).contains(&format!("{it}{name}")))
-        })
-    };
-    if server.config_files().iter().any(is_expanded) {
+    let lines = Vec::from_iter(server.config_lines(false));
+    let has =
+        |line: &str, form: fn(&str) -> String| variables.iter().any(|it| line.contains(&form(it)));
+    for (path, line) in
+        lines.iter().filter(|it| variables.iter().any(|name| mentions(it.1.text, &flag_of(name))))
+    {
+        finding.show(machine, path, *line, LineNote::Related);
+    }
+    if lines.iter().any(|it| has(&it.1.text.replace("${", "$"), |name| format!("${name}"))) {
         return Some(finding.with_note(say("The flags take their values from those variables, which etcd reads by itself, so remove the flags")));
     }
 
     let mut deletions = Vec::new();
-    for path in server.config_files() {
-        let lines = numbered_lines(machine.text_at(&path, u64::MAX)).rev();
-        for line in
-            lines.filter(|it| variables.iter().any(|name| it.text.contains(&format!("{name}="))))
-        {
-            machine.blame_line(&mut finding, &path, u64::MAX, line);
-            deletions.push(
-                (line.text.matches("ETCD_").count() == 1)
-                    .then(|| machine.sed(&path, &format!("{}d", line.number))),
-            );
-        }
+    for (path, line) in lines.iter().rev().filter(|it| has(it.1.text, |name| format!("{name}="))) {
+        machine.blame_line(&mut finding, path, u64::MAX, *line);
+        let is_alone = line.text.matches("ETCD_").count() == 1;
+        deletions.push(is_alone.then(|| machine.sed(path, &format!("{}d", line.number))));
     }
 
     let fix = deletions.into_iter().reduce(|all, it| Some(all?.and(it?))).flatten();
@@ -263,10 +229,8 @@ fn explain_flags(server: Program<'_>) -> Finding {
     // The lines may be as old as the file, as after a change of the release.
     for path in server.config_files() {
         let time_us = server.read_us(&path);
-        for line in numbered_lines(machine.text_at(&path, time_us))
-            .filter(|it| names_line(error, it.text))
-            .take(3)
-        {
+        let lines = numbered_lines(server.text_read(&path));
+        for line in lines.filter(|it| names_line(error, it.text)).take(3) {
             if finding.causes.is_empty() {
                 machine.blame_line(&mut finding, &path, time_us, line);
             }
@@ -281,25 +245,15 @@ fn explain_flags(server: Program<'_>) -> Finding {
     let is_stray = |it: &&[String]| {
         !it[1].starts_with('-') && (!it[0].starts_with('-') || it[0].contains('='))
     };
-    if let Some(pair) = server
-        .run
-        .args
-        .windows(2)
-        .find(is_stray)
-        .filter(|_| !Cause::StrayWord.is_in(error) && !Cause::UndefinedFlag.is_in(error))
-    {
+    let is_named = Cause::StrayWord.is_in(error) || Cause::UndefinedFlag.is_in(error);
+    if let Some(pair) = server.run.args.windows(2).find(is_stray).filter(|_| !is_named) {
         finding.notes.push(fill(
             "A space has split `{0}` into two arguments, as when a variable holds two words",
             &[&code(&pair.join(" "))],
         ));
     }
     let unknown = Cause::UndefinedFlag.subject(error);
-    let distance = |known: &str| unknown.map_or(usize::MAX, |it| strsim::levenshtein(it, known));
-    let meant = COMMON_FLAGS
-        .split_whitespace()
-        .min_by_key(|it| distance(it))
-        .filter(|it| distance(it) <= 2);
-    if let Some((unknown, meant)) = unknown.zip(meant) {
+    if let Some((unknown, meant)) = unknown.zip(unknown.and_then(similar_flag)) {
         finding.notes.push(fill("The flag is called `{0}`", &[&flag(meant)]));
         let [old, new] = [unknown, meant].map(|it| format!("-{it}"));
         let edit = server
@@ -321,19 +275,13 @@ fn explain_flags(server: Program<'_>) -> Finding {
 
 /// etcd ignores the keys of its configuration file that it does not know, without a warning.
 fn explain_unknown_keys(server: Program<'_>) -> Option<Finding> {
-    let path = server
-        .config_files()
-        .pop()
-        .filter(|_| server.has_config_file() && server.name == super::ETCD)?;
-    let text = server.machine.text_at(&path, server.read_us(&path));
+    let path = server.config_files().pop().filter(|_| server.name == super::ETCD)?;
+    server.has_config_file().then_some(())?;
+    let text = server.text_read(&path);
     let advise = |line: &str| {
         let (key, _) = line.trim().split_once(": ")?;
         let plain = key.to_lowercase().replace('_', "-");
-        let distance = |it: &&str| strsim::levenshtein(it, plain.trim_start_matches("etcd-"));
-        let meant = COMMON_FLAGS
-            .split_whitespace()
-            .min_by_key(distance)
-            .filter(|it| distance(it) <= 2 && it.len() > 4)?;
+        let meant = similar_flag(plain.trim_start_matches("etcd-")).filter(|it| it.len() > 4)?;
         let is_tls =
             ["cert-file", "key-file", "ca-file", "cert-auth"].iter().any(|it| meant.ends_with(it));
         if is_tls {
@@ -360,29 +308,23 @@ fn explain_unknown_variables(server: Program<'_>) -> Option<Finding> {
     let advise = |line: &str| {
         let name = line.strip_prefix("export ").unwrap_or(line).split_once('=')?.0;
         let own = name.starts_with("ETCD_").then(|| flag_of(name))?;
-        let distance = |it: &&str| strsim::levenshtein(&flag(it), &own);
-        let meant = COMMON_FLAGS.split_whitespace().min_by_key(distance)?;
+
         if line.starts_with("export ") && server.run.env.iter().all(|it| it.name != name) {
             Some(say(
                 "An `EnvironmentFile=` is not a shell script, and systemd ignores its lines with `export`",
             ))
         } else {
-            ((1..=2).contains(&distance(&meant)) && meant.len() > 4 && !server.is_given(meant))
-                .then(|| {
-                    fill(
-                        "etcd ignores `{0}`. The variable is called `{1}`",
-                        &[&code(name), &server.variable_name(meant)],
-                    )
-                })
+            let meant = similar_flag(&own[2..]).filter(|it| it.len() > 4 && flag(it) != own)?;
+            let values: crate::Values<'_> = &[&code(name), &server.variable_name(meant)];
+            (!server.is_given(meant))
+                .then(|| fill("etcd ignores `{0}`. The variable is called `{1}`", values))
         }
     };
-    server.config_files().iter().filter(|_| server.name == super::ETCD).find_map(|path| {
-        let mut lines = numbered_lines(server.machine.text_at(path, server.read_us(path)));
-        let (line, text) = lines.find_map(|it| Some((it, advise(it.text)?)))?;
-        let mut finding = Finding::new(path, crate::LinkState::Misconfigured, text);
-        finding.show(server.machine, path, line, LineNote::Ignored);
-        Some(finding)
-    })
+    let mut lines = server.config_lines(true).filter(|_| server.name == super::ETCD);
+    let (text, (path, line)) = lines.find_map(|it| Some((advise(it.1.text)?, it)))?;
+    let mut finding = Finding::new(&path, crate::LinkState::Misconfigured, text);
+    finding.show(server.machine, &path, line, LineNote::Ignored);
+    Some(finding)
 }
 
 /// A line of the server's files that has no effect, because of how it is written.

@@ -1,8 +1,9 @@
 //! Explains why a server exited: its flags, its files, its addresses, its cluster or its data.
 
-use why_data::inspection::{DataDir, FailureKind, File};
+use timeline::facts::{Fault, FaultKind, WriteKind};
+use why_data::inspection::{Change, FailureKind};
 
-use super::files::{Edit, Line, lines_only_in, numbered_lines};
+use super::files::{Edit, Line, lines_only_in};
 use super::joins::{explain_bootstrap, initial_cluster, own_entry, rejoin};
 use super::paths::explain_refusal;
 use super::peers::{self};
@@ -73,17 +74,14 @@ fn explain_outdated_failure(server: Program<'_>) -> Option<Finding> {
     let machine = server.machine;
     let error = &server.run.error;
     let kind = server.run.failure.as_ref()?.kind;
-    let dir = server.run.data_dir.as_ref().filter(|_| {
-        [FailureKind::Data, FailureKind::DataDir, FailureKind::Removed].contains(&kind)
-    });
+    let is_about_data =
+        [FailureKind::Data, FailureKind::DataDir, FailureKind::Removed].contains(&kind);
     let is_named = |path: &str| {
-        dir.is_some_and(|it| it.path == path)
+        is_about_data && server.data_dir() == Some(path)
             || path.len() > 5 && error.split([' ', ':']).any(|it| it == path)
     };
-    let change = machine
-        .changes
-        .iter()
-        .rfind(|it| Some(it.time_us) > server.run.ended_us && is_named(&it.path))?;
+    let mut later = machine.changes.iter().filter(|it| Some(it.time_us) > server.run.ended_us);
+    let change = later.rfind(|it| is_named(&it.path))?;
     let text = fill(
         "{0} failed with `{1}`. You have changed `{2}` since, but it has not been started again",
         &[&server.label(), &code(error), &code(&change.path)],
@@ -99,15 +97,11 @@ fn explain_full_disk(server: Program<'_>) -> Option<Finding> {
         &[&server.label(), &code(server.value("data-dir"))],
     );
     let mut finding = down(server, text);
-    let is_own = |it: &&timeline::facts::Fault| matches!(it.kind, timeline::facts::FaultKind::FullDisk { member, .. } if Some(member) == server.member());
-    if let Some(line) =
-        server.machine.all.facts.faults.iter().rfind(is_own).and_then(|it| it.inputs.last())
-    {
-        finding.blame(
-            line.time_us,
-            &why_data::inspection::Author::Line(line.clone()),
-            fill("You filled the disk of {0}", &[&server.value("name")]),
-        );
+    let is_own = |it: &&Fault| matches!(it.kind, FaultKind::FullDisk { member, .. } if Some(member) == server.member());
+    let fault = server.machine.all.facts.faults.iter().rfind(is_own);
+    if let Some(line) = fault.and_then(|it| it.inputs.last()) {
+        let text = fill("You filled the disk of {0}", &[&server.value("name")]);
+        finding.blame_input(line.time_us, line, text);
     }
     Some(finding)
 }
@@ -132,11 +126,10 @@ fn explain_missing_certificate(server: Program<'_>) -> Option<Finding> {
 
 /// An error that has no rule of its own. It blames only what the error names, or changes to the data.
 fn explain_error(server: Program<'_>, kind: FailureKind) -> Finding {
-    let machine = server.machine;
     let error = &server.run.error;
     let mut finding =
         down(server, fill("{0} exited with the error `{1}`", &[&server.label(), &code(error)]));
-    let dir = server.run.data_dir.as_ref().map_or("", |it| &it.path);
+    let dir = server.data_dir().unwrap_or_default();
     match kind {
         FailureKind::Data | FailureKind::DataDir => {
             finding.text = fill(
@@ -148,28 +141,23 @@ fn explain_error(server: Program<'_>, kind: FailureKind) -> Finding {
             if let Some(rule) = causes::describe_own(ETCD, error) {
                 return finding.with_note(rule);
             }
-            finding.fix = peers::cluster_of(server)
-                .filter(|_| kind == FailureKind::Data)
-                .and_then(|it| rejoin(server, it));
-            let has_others = initial_cluster(server).len() > 1 && kind == FailureKind::Data;
-            finding.notes.extend(has_others.then(|| say("A member that cannot use its data must be removed, and join again with an empty directory")));
-            let is_alone = kind == FailureKind::Data
-                && !has_others
-                && peers::cluster_of(server).is_none()
-                && !finding.causes.is_empty();
-            finding.notes.extend(
-                is_alone.then(|| {
-                    say("Without another member, only a snapshot can replace damaged data")
-                }),
-            );
+            if kind == FailureKind::DataDir {
+                return finding;
+            }
+            let cluster = peers::cluster_of(server);
+            finding.fix = cluster.and_then(|it| rejoin(server, it));
+            if initial_cluster(server).len() > 1 {
+                finding.notes.push(say("A member that cannot use its data must be removed, and join again with an empty directory"));
+            } else if cluster.is_none() && !finding.causes.is_empty() {
+                finding
+                    .notes
+                    .push(say("Without another member, only a snapshot can replace damaged data"));
+            }
         }
         _ => {
             finding.notes.extend(causes::describe(server.name, &server.run.error));
             let is_named = |line: &str| names_line(error, line);
-            if server.config_files().iter().any(|path| {
-                numbered_lines(machine.text_at(path, server.read_us(path)))
-                    .any(|it| is_named(it.text))
-            }) {
+            if server.config_lines(true).any(|(_, line)| is_named(line.text)) {
                 finding.fix = blame_changed_lines(server, &mut finding, &is_named);
             }
             finding.is_bare_error = finding.notes.is_empty() && finding.causes.is_empty();
@@ -181,14 +169,10 @@ fn explain_error(server: Program<'_>, kind: FailureKind) -> Finding {
 /// Blames the last change inside a server's data directory since it has worked.
 fn blame_damage(server: Program<'_>, finding: &mut Finding) {
     let machine = server.machine;
-    let dir = server.run.data_dir.as_ref().map_or("", |it| &it.path);
-    let since_us = server
-        .earlier()
-        .chain([server])
-        .filter(|it| it.run.served_as.is_some())
-        .map(|it| it.run.began_us)
-        .max();
-    let is_own = |it: &&why_data::inspection::Change| {
+    let dir = server.data_dir().unwrap_or_default();
+    let working = server.earlier().chain([server]).filter(|it| it.run.served_as.is_some());
+    let since_us = working.map(|it| it.run.began_us).max();
+    let is_own = |it: &&Change| {
         super::files::is_within(&it.path, dir)
             && Some(it.time_us) > since_us
             && it.before.is_some()
@@ -201,7 +185,7 @@ fn blame_damage(server: Program<'_>, finding: &mut Finding) {
             Some(_) => fill("You changed or removed `{0}` on {1}", values),
             None => machine.describe_removal(change),
         };
-        finding.blame(change.time_us, &change.author, text);
+        finding.blame_change(change, text);
     }
 }
 
@@ -262,14 +246,12 @@ pub(super) fn blame_changed_lines(
         let [added, removed] = [lines_only_in(text, good), lines_only_in(good, text)];
         let is_gone = added.len() < removed.len();
         for line in added.into_iter().chain(removed.into_iter().filter(|_| is_gone)) {
-            let count = |file: &File| {
-                Some(file.text.lines().filter(|it| *it == line.text).count().to_string())
-            };
-            let edit = machine.last_edit(&path, time_us, &count);
+            let is_present = text.contains(line.text);
+            let edit = machine.line_edit(&path, time_us, line);
             changed.extend(edit.map(|edit| ChangedLine {
                 path: path.clone(),
                 line,
-                is_present: text.contains(line.text),
+                is_present,
                 edit,
             }));
         }
@@ -327,10 +309,7 @@ fn explain_foreign_address(server: Program<'_>, name: &str, url: Url<'_>) -> Fin
         _ => say("Only the advertised URLs may have another address, such as a public one"),
     });
 
-    // A copy of another machine's settings has its address and its name in other flags too.
-    let is_copy = server.values("initial-advertise-peer-urls").any(|it| it.contains(url.host))
-        || url.target(machine).is_some();
-    finding.fix = (!is_copy && !machine.address.is_empty()).then(Fix::default);
+    finding.fix = (!machine.address.is_empty()).then(Fix::default);
     for name in LISTEN_FLAGS.into_iter().filter(|it| server.value(it).contains(url.host)) {
         server.blame_setting(&mut finding, name);
         finding
@@ -347,29 +326,18 @@ fn explain_used_address(
 ) -> Finding {
     let address = url.authority();
     let other = target.listener().map(|it| it.program).filter(|it| it.run.pid != server.run.pid);
-    let mut finding = match other {
-        Some(other) => explain_rival(server, other, &address),
-        None if LISTEN_FLAGS
-            .iter()
-            .flat_map(|it| server.values(it))
-            .filter_map(Url::parse)
-            .filter(|it| target.is_heard_by(server.machine, it))
-            .count()
-            > 1 =>
-        {
-            down(
-                server,
-                fill(
-                    "Two of its own `--listen-` URLs cover {0}. `0.0.0.0` includes every address, and clients, peers and metrics each need their own port",
-                    &[&address],
-                ),
-            )
-        }
-        None => down(
-            server,
-            fill("{0} is in use, by another program or by another of this one's URLs", &[&address]),
+    let urls = LISTEN_FLAGS.iter().flat_map(|it| server.values(it)).filter_map(Url::parse);
+    let text = match urls.filter(|it| target.is_heard_by(server.machine, it)).count() {
+        2.. => fill(
+            "Two of its own `--listen-` URLs cover {0}. `0.0.0.0` includes every address, and clients, peers and metrics each need their own port",
+            &[&address],
         ),
+        _ => {
+            fill("{0} is in use, by another program or by another of this one's URLs", &[&address])
+        }
     };
+    let mut finding =
+        other.map_or_else(|| down(server, text), |it| explain_rival(server, it, &address));
 
     // An edit is to blame only if it has moved the server to this address.
     let had_address = server.last_working().is_some_and(|it| it.value(name).contains(&address));
@@ -400,40 +368,34 @@ fn explain_rival(server: Program<'_>, other: Program<'_>, address: &str) -> Find
 }
 
 pub(crate) fn explain_lock(server: Program<'_>) -> Option<Finding> {
-    let dir = &server.run.data_dir.as_ref()?.path;
-    let is_owner = |it: &Program<'_>| {
-        it.is_running()
-            && it.run.pid != server.run.pid
-            && it.run.data_dir.as_ref().is_some_and(|it| it.path == *dir)
-    };
-    let owner = server.machine.runs().find(is_owner)?;
-    let mut finding = down(
-        server,
-        fill(
-            "Another etcd, with the process ID {0}, has locked the database in `{1}`",
-            &[&owner.run.pid, &code(dir)],
-        ),
+    let dir = server.data_dir()?;
+    let is_owner = |it: &Program<'_>| it.run.pid != server.run.pid && it.data_dir() == Some(dir);
+    let owner = server.machine.runs().filter(|it| it.is_running()).find(is_owner)?;
+    let text = fill(
+        "Another etcd, with the process ID {0}, has locked the database in `{1}`",
+        &[&owner.run.pid, &code(dir)],
     );
+    let mut finding = down(server, text);
     server.show_setting(&mut finding, "data-dir");
     Some(finding)
 }
 
 /// The data directory is that of a member which was removed.
 pub(super) fn explain_removed(server: Program<'_>) -> Option<Finding> {
-    let DataDir { path: dir, data } = server.run.data_dir.as_ref()?;
+    let dir = server.data_dir()?;
 
     // A start without data writes some, so only the first of several attempts shows that it had none.
     let mut attempts =
         [server].into_iter().chain(server.earlier()).take_while(|it| it.run.served_as.is_none());
-    let was_empty = attempts.any(|it| it.run.data_dir.as_ref().is_some_and(|it| it.data.is_none()));
-    if was_empty && (data.is_none() || server.value("initial-cluster-state") != "existing") {
+    let was_empty = attempts.any(|it| it.had_data() == Some(false));
+    let is_new = server.value("initial-cluster-state") != "existing";
+    if was_empty && (is_new || server.had_data() == Some(false)) {
         let text = fill(
             "etcd on {0} started without data and without `--initial-cluster-state existing`, so it computed its old ID again, which the cluster has removed. Empty its data directory again, and start it with that flag",
             &[&server.machine.name()],
         );
         let mut finding = down(server, text);
         server.show_setting(&mut finding, "initial-cluster-state");
-        let is_new = server.value("initial-cluster-state") != "existing";
         return is_new.then(|| with_return(server, finding));
     }
     let text = fill(
@@ -441,24 +403,17 @@ pub(super) fn explain_removed(server: Program<'_>) -> Option<Finding> {
         &[&code(dir), &server.machine.name()],
     );
     let mut finding = down(server, text);
-    let facts = server.machine.all.facts;
-    let id = server.member().map(|at| facts.now.members[at].id);
-    let removal = facts.writes.iter().rfind(|it| {
-        Some(it.write.kind.clone()) == id.map(|id| timeline::facts::WriteKind::MemberRemove { id })
-    });
+    let all = server.machine.all;
+    let kind = server.member().map(|at| WriteKind::MemberRemove { id: all.state(at).id });
+    let removal = all.facts.writes.iter().rfind(|it| Some(&it.write.kind) == kind.as_ref());
     if let Some((removal, line)) = removal.and_then(|it| Some((it, it.line()?))) {
         let text = fill("You removed the member {0}", &[&server.value("name")]);
-        finding.blame(
-            removal.state.time_us,
-            &why_data::inspection::Author::Line(line.clone()),
-            text,
-        );
+        finding.blame_input(removal.state.time_us, line, text);
     }
     let is_forced = |it: &Program<'_>| {
         it.value("force-new-cluster") == "true" && it.machine.index != server.machine.index
     };
-    if let Some(forced) =
-        server.machine.all.runs().filter(is_forced).last().filter(|_| finding.causes.is_empty())
+    if let Some(forced) = all.runs().filter(is_forced).last().filter(|_| finding.causes.is_empty())
     {
         forced.blame_setting(&mut finding, "force-new-cluster");
         finding.notes.push(fill(
@@ -495,7 +450,7 @@ fn explain_wipe(server: Program<'_>) -> Option<Finding> {
     }
 
     let attempts = [server].into_iter().chain(server.earlier());
-    let is_empty = |it: &Program<'_>| it.run.data_dir.as_ref().is_some_and(|it| it.data.is_none());
+    let is_empty = |it: &Program<'_>| it.had_data() == Some(false);
     let first = attempts.take_while(|it| it.run.served_as.is_none() || is_empty(it)).find(is_empty);
     let text = fill(
         "{0} came back under its old ID, but without the log that it had acknowledged. It must be removed from the cluster, and added again with an empty data directory",
@@ -515,10 +470,9 @@ fn explain_wipe(server: Program<'_>) -> Option<Finding> {
 /// A removed member learns of that only from its peers, so each of its starts runs for a moment.
 pub(crate) fn explain_restart_loop(server: Program<'_>) -> Vec<Finding> {
     let is_removed = |it: &Program<'_>| {
-        it.run.failure.as_ref().is_some_and(|it| it.kind == FailureKind::Removed)
-            && it.run.args == server.run.args
+        it.has_failed_with(FailureKind::Removed) && it.run.args == server.run.args
     };
-    let has_old_data = server.run.data_dir.as_ref().is_some_and(|it| it.data.is_some());
+    let has_old_data = server.had_data() == Some(true);
     let previous =
         server.earlier().next().filter(|_| server.run.served_as.is_none() && has_old_data);
     previous.filter(is_removed).map(explain_failure).unwrap_or_default()
@@ -556,7 +510,7 @@ pub(super) fn explain_lost_etcd(server: Program<'_>) -> Vec<Finding> {
         );
         let mut finding = down(server, text).with_fix(Some(server.restart()));
         let ends_us = [server.run.began_us, server.run.ended_us.unwrap_or_default()];
-        let is_outage = |it: &timeline::facts::Fault| {
+        let is_outage = |it: &Fault| {
             ends_us.iter().all(|us| it.overlaps(*us, *us))
                 && it.repair.is_some()
                 && !it.inputs.is_empty()

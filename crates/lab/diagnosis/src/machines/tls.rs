@@ -101,10 +101,8 @@ impl<'m> End<'m> {
         let program = self.program;
         let machine = program.machine;
         let path = program.host_path(program.value(name));
-        let old = program
-            .setting_edit(name)
-            .and_then(|it| it.old_value)
-            .and_then(|it| machine.file(&program.host_path(it)));
+        let old = program.setting_edit(name).and_then(|it| it.old_value);
+        let old = old.and_then(|it| machine.file(&program.host_path(it)));
         let history = machine.history(&path);
         let replacement = history.iter().rfind(|Version { change, after }| {
             change.before.as_ref().is_some_and(is_good) && !after.is_some_and(is_good)
@@ -112,11 +110,8 @@ impl<'m> End<'m> {
         if old.is_some_and(is_good) {
             program.blame_setting(finding, name);
         } else if let Some(Version { change, .. }) = replacement {
-            finding.blame(
-                change.time_us,
-                &change.author,
-                fill("You replaced `{0}` on {1}", &[&code(&path), &machine.name()]),
-            );
+            let text = fill("You replaced `{0}` on {1}", &[&code(&path), &machine.name()]);
+            finding.blame_change(change, text);
         }
         program.show_setting(finding, name);
         old.is_some_and(is_good) || replacement.is_some()
@@ -126,21 +121,17 @@ impl<'m> End<'m> {
     fn find_file(self, name: &str, is_good: FileTest<'_>) -> Option<(&'m str, &'m File)> {
         let program = self.program;
         let earlier = program.setting_edit(name).and_then(|it| it.old_value);
-        let near = [name, self.flags.cert, self.flags.ca]
-            .map(|it| program.value(it))
-            .into_iter()
-            .find(|it| !it.is_empty());
+        let paths = [name, self.flags.cert, self.flags.ca].map(|it| program.value(it));
+        let near = paths.into_iter().find(|it| !it.is_empty());
         let near = earlier.or(near).map(|it| program.host_path(it)).unwrap_or_default();
         let is_usable = |path: &str, file: &File| {
             is_good(file) && file.text.is_empty() && program.can_see(path)
         };
         let files = program.machine.inspection().files.iter().filter(|it| is_usable(&it.path, it));
         let rank = |path: &str| {
-            (
-                path != near,
-                program.is_typed() && !file_name(path).contains("client") && name != self.flags.ca,
-                strsim::levenshtein(path, &near),
-            )
+            let needs_client = program.is_typed() && name != self.flags.ca;
+            let is_unfit = needs_client && !file_name(path).contains("client");
+            (path != near, is_unfit, strsim::levenshtein(path, &near))
         };
         files.min_by_key(|it| rank(&it.path)).map(|it| (&*it.path, it))
     }
@@ -167,11 +158,9 @@ impl<'m> End<'m> {
             return self.use_admin_conf(is_good);
         }
         let key_of = |file: &File| {
-            let mut keys =
-                program.machine.inspection().files.iter().filter(|it| {
-                    it.key == leaf(file).map(|it| it.key) && program.can_see(&it.path)
-                });
-            keys.next().map(|it| &it.path)
+            let is_key =
+                |it: &&File| it.key == leaf(file).map(|it| it.key) && program.can_see(&it.path);
+            program.machine.inspection().files.iter().find(is_key).map(|it| &it.path)
         };
         // A CA's own key is too valuable to be used for connections.
         let is_usable =
@@ -197,18 +186,15 @@ impl<'m> End<'m> {
 
     pub(super) fn finding(self, name: &str, text: Sentence) -> Finding {
         let path = self.program.value(name);
-        let finding = Finding::new(
-            if path.is_empty() { name } else { file_name(path) },
-            LinkState::Rejected,
-            text,
-        );
+        let link = if path.is_empty() { name } else { file_name(path) };
+        let finding = Finding::new(link, LinkState::Rejected, text);
         if path.is_empty() || self.program.name == "kubectl" {
             return finding;
         }
+        let command = format!("openssl x509 -in {} -noout -text", quote(path));
         finding.with_check(
-            &format!("openssl x509 -in {} -noout -text", quote(path)),
+            &command,
             texts("`{0}` shows a certificate's issuer, dates, names and uses"),
-            "",
         )
     }
 }
@@ -236,14 +222,10 @@ pub(super) fn explain_handshake(
             findings.extend(explain_certificate(client, server, chain, false))
         }
         None if asks && client.program.value(client.flags.cert).is_empty() => {
+            let [cert, key] = [client.flags.cert, client.flags.key].map(flag);
             let text = fill(
                 "{0} requires a client certificate, and {1} has neither `{2}` nor `{3}`",
-                &[
-                    &server.program.label(),
-                    &client.program.name,
-                    &flag(client.flags.cert),
-                    &flag(client.flags.key),
-                ],
+                &[&server.program.label(), &client.program.name, &cert, &key],
             );
             let mut finding = client.finding(client.flags.cert, text);
             client.program.blame_setting(&mut finding, client.flags.cert);

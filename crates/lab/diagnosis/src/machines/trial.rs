@@ -223,15 +223,13 @@ impl<'m> Tried<'m> {
             earlier.filter(|it| !it.is_running() && origin(*it).first.run != own.first.run);
         let is_member = |at: &MemberIndex| {
             self.old.known(*at).machine == server.machine.index
-                && earlier
-                    .and_then(|it| it.run.data_dir.as_ref())
-                    .is_some_and(|it| it.path == self.old.known(*at).data_dir)
+                && earlier.and_then(Program::data_dir) == Some(&self.old.known(*at).data_dir)
         };
         let Some(at) = MemberIndex::of(&self.old.facts.members).filter(is_member).last() else {
             return Ok(None);
         };
 
-        let is_empty = own.first.run.data_dir.as_ref().is_some_and(|it| it.data.is_none());
+        let is_empty = own.first.had_data() == Some(false);
         let cluster_id = self.old.state(at).cluster_id;
         let has_joined = is_empty && own.first.value("initial-cluster-state") == "existing";
         let data = format!("{}/member", self.old.known(at).data_dir);

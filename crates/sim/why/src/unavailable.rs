@@ -345,8 +345,8 @@ fn find_causes<'f>(
     // The logs are the reason only where a quorum of voters would otherwise be available.
     model.compares_logs &= Model { compares_logs: false, ..model.clone() }.actual().has_quorum();
     let result = attempt.describe_result(draft, &model, &faults);
-    let (supporters, voters) = (model.actual().supporters(member), model.actual().voter_count());
-    Some(Causes { faults, result, supporters, voters })
+    let supporters = model.actual().supporters(member);
+    Some(Causes { faults, result, supporters, voters: model.actual().voter_count() })
 }
 
 /// The steps of one call, up to where it got stuck.

@@ -91,7 +91,8 @@ pub(crate) fn explain_pending(server: Program<'_>) -> Vec<Finding> {
                 let now_us = server.machine.all.facts.now.time_us;
                 it.causes.iter().any(|it| it.time_us + POD_START_US > now_us)
             };
-            let (text, fix) = (describe_delay(server), Some(server.restart_after_edit()));
+            let text = describe_delay(server);
+            let fix = Some(server.restart_after_edit());
             let starting = pending.filter(is_recent).map(|it| Finding { text, fix, ..it });
             Vec::from_iter(
                 explain_shadow(server).or_else(|| explain_invalid_manifest(server)).or(starting),

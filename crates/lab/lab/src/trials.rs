@@ -1,6 +1,6 @@
 //! Trials: lines that are entered on a copy of the session, which is then thrown away.
 //!
-//! Whoever runs the session makes the copy, and drives a [`TrialRun`] on it. `lab why` asks for a trial
+//! The runner of the session makes the copy, and drives a [`TrialRun`] on it. `lab why` asks for a trial
 //! from inside the run. Time then stands at a fixed instant until the report is there, so the run is the
 //! same however the copy is made and however long that takes.
 

@@ -285,7 +285,11 @@ pub(crate) fn explain_empty_start(server: Program<'_>) -> Option<Finding> {
     finding.fix = fix;
     let is_failed_restore =
         |it: &Program<'_>| it.run.verb() == "snapshot restore" && it.run.has_failed();
-    if let Some(unused) = restore {
+    // Another machine's restore is no cause where this machine has its own.
+    let has_cause =
+        !finding.causes.is_empty() || server.machine.runs().any(|it| is_failed_restore(&it));
+    let is_here = |it: &UnusedRestore<'_>| it.machine.index == server.machine.index;
+    if let Some(unused) = restore.filter(|it| is_here(it) || !has_cause) {
         // A restore while the old data was still being served may have been only a test of the backup.
         let last_us = first.last_working().and_then(|it| it.run.ended_us);
         if finding.causes.is_empty() || Some(unused.restore.run.began_us) > last_us {
@@ -294,8 +298,8 @@ pub(crate) fn explain_empty_start(server: Program<'_>) -> Option<Finding> {
         }
         finding.notes.push(unused.describe_place());
         finding.chain.push(ChainLink { name: unused.path.into(), state: LinkState::NotInUse });
-        let is_here = unused.machine.index == server.machine.index;
-        finding.fix = finding.fix.or_else(|| use_dir(server, unused.path).filter(|_| is_here));
+        finding.fix =
+            finding.fix.or_else(|| use_dir(server, unused.path).filter(|_| is_here(&unused)));
     } else if let Some(failed) = all.runs().filter(is_failed_restore).last() {
         blame_failure(failed, &mut finding);
     } else if restores(server.machine.all).next().is_none()

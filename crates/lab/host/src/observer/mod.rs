@@ -214,7 +214,8 @@ impl Observer {
             return is_recorded.then(|| Box::new(run) as Box<dyn RunObserver>);
         };
 
-        let line = self.line_of(&*kernel, &process.proc).ok();
+        let author = self.author_of(&*kernel, &process.proc);
+        let line = author.line();
         if let Program::Client(client) = &mut program {
             self.clients.borrow_mut().push(pid);
             // A line that sets the variable itself is not the one that was recorded.
@@ -229,7 +230,7 @@ impl Observer {
             client.api_line = assignment("ETCDCTL_API");
             client.endpoints_line = assignment("ETCDCTL_ENDPOINTS");
         }
-        self.announce(pid, line, program);
+        self.announce(pid, &author, program);
         Some(Box::new(Run {
             observer: self.clone(),
             kernel,
@@ -238,9 +239,12 @@ impl Observer {
         }))
     }
 
-    fn announce(&self, pid: u32, line: Option<TypedLine>, program: Program) {
-        self.announced.borrow_mut().push(pid);
-        self.push(Observation::Began { pid, line, program });
+    /// The world gives a program without a line that of a running `ssh`, so it must not hear of a service's.
+    fn announce(&self, pid: u32, author: &Author, program: Program) {
+        if *author != Author::Service && !self.announced.borrow().contains(&pid) {
+            self.announced.borrow_mut().push(pid);
+            self.push(Observation::Began { pid, line: author.line().cloned(), program });
+        }
     }
 
     fn on_note(&self, process: &Process, note: Note) {
@@ -255,10 +259,7 @@ impl Observer {
         }
         match &note {
             Note::Invoked(it) if programs::is_control(&process.program_name(), it) => {
-                let author = self.author_of(kernel, &process.proc);
-                if author != Author::Service && !self.announced.borrow().contains(&pid) {
-                    self.announce(pid, author.line().cloned(), Program::Control);
-                }
+                self.announce(pid, &self.author_of(kernel, &process.proc), Program::Control);
             }
             Note::Invoked(it) if it.verb == "member add" => {
                 let name = it.operands.first().cloned().unwrap_or_default();

@@ -220,13 +220,12 @@ impl Context<'_> {
             Some(it) if it.can_start() => (Change::Start, self.start_command(it)?),
             Some(_) => return None,
         };
-        let is_full = change == Change::Start && member.is_some_and(|it| self.has_full_disk(it));
-        let command = if is_full { format!("lab disk {name} heal; {command}") } else { command };
+
         let reason = texts(match member {
             Some(it) if is_wiped(it) => {
                 "It has forgotten its log and its votes, so it must not return under its old ID. Remove it, and add a new member."
             }
-            _ if is_full => "It cannot run on a full disk, so the command first makes room.",
+
             None if self.site() == Site::Systemd => {
                 "The command deletes any old data on its machine. It then copies the log from the leader."
             }
@@ -436,8 +435,8 @@ impl Context<'_> {
         &self,
         change: Change,
         subject: Option<&PeerView>,
-        command: String,
-        reason: &'static str,
+        mut command: String,
+        mut reason: &'static str,
         apply: impl FnOnce(&mut Frame),
     ) -> Forecast {
         // The rest of a frame is large, and has no part in the quorum.
@@ -445,6 +444,19 @@ impl Context<'_> {
         let mut frame =
             Frame { members: members.clone(), links: links.clone(), ..Frame::default() };
         apply(&mut frame);
+
+        // A member ends at its next write to a full disk, and every repair or change writes.
+        let running = frame.members.iter_mut().filter(|it| it.status == Status::Running);
+        for member in running.filter(|it| self.has_full_disk(it)) {
+            if change.is_fault() {
+                member.status = Status::Crashed;
+            } else {
+                command = format!("lab disk {} heal; {command}", member.name);
+                reason =
+                    texts("A member cannot run on a full disk, so the command first makes room.");
+            }
+        }
+
         let clusters = clusters(&frame);
         let after =
             self.seats(clusters.iter().find(|it| it.id == self.cluster.id).unwrap_or(self.cluster));

@@ -18,7 +18,7 @@ const ADD_LEARNER: &str = "etcdctl member add m4 --learner --peer-urls=http://12
 const START_M4: &str = "lab start m4";
 
 /// The number of members, and the lines that lead to a situation.
-const SITUATIONS: [(u32, &[&str]); 12] = [
+const SITUATIONS: [(u32, &[&str]); 13] = [
     (1, &[]),
     (3, &[]),
     (3, &["lab kill m1"]),
@@ -31,6 +31,7 @@ const SITUATIONS: [(u32, &[&str]); 12] = [
     (3, &[ADD_LEARNER, START_M4, "lab kill m3"]),
     (5, &["lab kill m5"]),
     (5, &["lab kill m4; lab kill m5"]),
+    (3, &["lab zone a m1,m2; lab zone b m3"]),
 ];
 
 fn frame(run: &InProcess) -> Frame {
@@ -265,6 +266,56 @@ fn every_action_of_a_generated_state_does_what_its_preview_says() {
     }
     println!("{actions} actions");
     assert!(actions > 200, "{actions}");
+}
+
+#[test]
+fn a_zone_is_called_fatal_exactly_if_its_loss_stops_the_writes() {
+    for seed in test_support::sample(1..=300_u64, 30) {
+        let pick = |turn, count: u64| {
+            member::rng::random_range(seed, member::rng::Purpose::Workload, 0, turn, 0, 9_999)
+                % count
+        };
+        let members = 2 + seed as u32 % 6;
+        let mut run = start(SessionOptions { seed, members, ..Default::default() }, &[]);
+        for turn in 0..2 + pick(9, 3) {
+            let moves = membership(&run).zones.moves;
+            let (_, command) = &moves[pick(turn, moves.len() as u64) as usize];
+            assert_eq!(exec(&mut run, command).0, 0, "{command}");
+        }
+        if seed.is_multiple_of(3) {
+            exec(&mut run, "lab kill m2");
+        }
+
+        let view = membership(&run);
+        let log = run.lab().log();
+        let mut is_any_fatal = false;
+        for zone in &view.zones.all {
+            let mut copy = InProcess::new(Lab::try_new(log.options.clone()).expect("good options"));
+            copy.replay(&log);
+            exec(&mut copy, &format!("lab kill {}", zone.name));
+            let is_fatal = !can_write(&mut copy);
+            assert_eq!(zone.up_without < view.seats.needed, is_fatal, "{seed}: {zone:?}");
+            assert_eq!(zone.up_without, membership(&copy).seats.up, "{seed}: {zone:?}");
+            let is_named = view.headline.text.contains(&format!("zone {}", zone.name));
+            assert!(is_named == is_fatal || seed.is_multiple_of(3), "{seed}: {:?}", view.headline);
+            is_any_fatal |= is_fatal;
+        }
+        assert!(!view.zones.all.is_empty() && (is_any_fatal || view.zones.advice.is_none()));
+    }
+}
+
+#[test]
+fn a_zone_of_control_planes_is_cut_off_and_healed() {
+    let mut clicks = Clicks::in_scene("kubeadm-ha");
+    let view = membership(&clicks.run);
+    assert!(view.voters.iter().all(|it| it.is_stacked) && view.control_planes.is_empty());
+    exec(&mut clicks.run, &view.zones.moves[0].1);
+    clicks.click(&[Change::CutZone]);
+    clicks.follow_to(3);
+    assert_eq!(clicks.labels[..2], ["Cut off zone b", "Heal the network"]);
+
+    let view = membership(&Clicks::in_scene("kubernetes-external-etcd").run);
+    assert!(view.voters.iter().all(|it| !it.is_stacked) && !view.control_planes.is_empty());
 }
 
 #[test]

@@ -27,6 +27,7 @@ mod story;
 mod transfers;
 mod true_pictures;
 mod true_steps;
+mod true_surveys;
 mod worker_texts;
 
 /// As in `etcd-lab`.

@@ -3,14 +3,15 @@
 use std::collections::BTreeSet;
 
 /// The test ids of the views' tabs.
-pub(super) const VIEWS: [&str; 9] = [
+pub(super) const VIEWS: [&str; 10] = [
     "view-cluster",
     "side-members",
     "side-log",
     "side-keys",
     "side-inside",
     "side-sequence",
-    "side-history",
+    "side-connections",
+    "side-data",
     "side-metrics",
     "side-events",
 ];

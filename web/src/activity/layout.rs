@@ -8,7 +8,8 @@ use crate::activity::screen::{Screen, Stage};
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::browser::site::Embed;
 use crate::session::section::Place;
-use crate::views::{Height, Share, Tab, View};
+use crate::views::{Height, KeyParts, Share, Tab, View};
+use lesson_data::library::Category;
 use session_input::SessionInput;
 
 impl State {
@@ -116,24 +117,52 @@ impl State {
 
     /// The share of the stage that the detail tab has, if one is shown.
     pub(crate) fn detail_share(&self) -> Option<Share> {
-        let tab = self.page.tab.filter(|_| !self.has_compact_stage())?;
+        let tab = self.page.tab.filter(|it| !self.has_compact_stage() && self.offers_tab(*it))?;
         let is_cramped = self.page.is_presenting
             || self.has_small_screen()
             || tab == Tab::Members
             || self.session.has_machines();
         Some(match tab.share() {
             _ if self.stage() == Stage::View => Share::All,
-            _ if tab == Tab::Keys && self.drill().is_some() => Share::All,
+            _ if tab == Tab::Keys
+                && self.drill().is_none()
+                && self.key_parts() == KeyParts::List =>
+            {
+                Share::Half
+            }
             _ if tab == Tab::Members && !self.shows_membership() => Share::Half,
             Share::Most if is_cramped => Share::All,
             share => share,
         })
     }
 
+    pub(crate) fn offers_tab(&self, tab: Tab) -> bool {
+        match tab {
+            Tab::Requests => self.session.params.is_attached,
+            _ if !tab.is_diagnosis() => true,
+            // A lesson's text refers to them even where it withholds explanations, but not before a bet.
+            _ => match self.lesson().filter(|it| it.category() == Category::Lessons) {
+                Some(lesson) => !lesson.awaits_bet(),
+                None => self.offers_explanations(),
+            },
+        }
+    }
+
+    pub(crate) fn key_parts(&self) -> KeyParts {
+        match () {
+            () if !self.has_steps() || self.added_controls.tools => KeyParts::Both,
+            () if self.session.subjects.has_revisions => KeyParts::Revisions,
+            () => KeyParts::List,
+        }
+    }
+
     /// Whether the headline of the view or the detail tab takes the place of the cluster's.
     pub(crate) fn has_own_headline(&self) -> bool {
         match self.page.tab {
-            Some(Tab::Members | Tab::Inside) => self.detail_share() == Some(Share::All),
+            Some(Tab::Keys) if self.key_parts() == KeyParts::List => false,
+            Some(Tab::Members | Tab::Inside | Tab::Keys | Tab::Connections | Tab::Data) => {
+                self.detail_share() == Some(Share::All)
+            }
             Some(_) => false,
             None => {
                 self.view() == View::Registry
@@ -156,7 +185,11 @@ impl State {
     /// The detail tabs that are not in the menu, unless the screen is calm.
     pub(crate) fn main_tabs(&self) -> &'static [Tab] {
         match () {
-            () if self.session.params.is_attached => &[Tab::Requests, Tab::History, Tab::Keys],
+            () if self.session.params.is_attached => &[Tab::Requests, Tab::Keys],
+            () if self.session.has_machines() && !self.has_small_screen() => {
+                &[Tab::Keys, Tab::Members, Tab::Connections, Tab::Data]
+                    [usize::from(self.session.params.options.kubernetes)..]
+            }
             () if self.session.params.options.kubernetes => &[Tab::Members],
             () if self.has_small_screen() => &[Tab::Log, Tab::Keys, Tab::Members],
             () => &[Tab::Log, Tab::Keys, Tab::Inside, Tab::Members],

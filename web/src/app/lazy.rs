@@ -30,7 +30,6 @@ use crate::session::handle::SessionOwner;
 use crate::terminal::editor::view::Editor;
 use crate::terminal::view::pager::PagerView;
 use crate::terminal::view::upload::Upload;
-use crate::views::diagram::machines::Machines;
 use crate::views::kubernetes::headline::KubernetesHeadline;
 use crate::views::kubernetes::view::KubernetesView;
 use crate::views::registry::view::RegistryPanel;
@@ -60,7 +59,6 @@ pub(crate) enum LazyComponent {
     Guide,
     Library,
     Linearizability,
-    Machines,
     ManualMode,
     Story,
     StepBar,
@@ -174,12 +172,6 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         },
         LazyComponent::Guide => guides::render_guide(&page, state),
         LazyComponent::Library => crate::place::library::view::render_library(&page, state),
-        LazyComponent::Machines => html! {
-            <Machines
-                frame={state.session.diagram.stable_frame.clone()}
-                selected={state.session.diagram.selected.clone()}
-            />
-        },
         LazyComponent::Linearizability => guides::render_linearizability(page, state),
         LazyComponent::ManualMode => guides::render_manual_mode(page, state),
         LazyComponent::Story => {
@@ -202,6 +194,8 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::PresentBar => render_present_bar(&page, state),
         LazyComponent::Tab(tab) => tab.render(ViewContext {
             is_guided: state.screen().is_guiding,
+ key_parts: state.key_parts(),
+            tab,
             session: controller.session(),
             state: &state.session,
             offers_explanations: state.offers_explanations(),

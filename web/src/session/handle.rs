@@ -65,8 +65,7 @@ pub(crate) enum Request {
     },
     /// Shows `/registry` as squares, or else as the tree and the treemap.
     KeyPicture(draw::registry::KeyPicture),
-    /// Shows the versions of the keys with this prefix.
-    KeyHistory(String),
+    ShowKeys,
     /// Names the next input after its button, for a demonstration.
     Label(Rc<str>),
     Redraw,

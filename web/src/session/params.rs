@@ -12,6 +12,7 @@ use std::rc::Rc;
 
 /// A pseudo-locale for tests, not offered in the selector. See `primitives::pseudo_localise`.
 const PSEUDO_LOCALE: &str = "en-XA";
+pub(crate) const ZONE_COUNTS: [&str; 3] = ["0", "2", "3"];
 
 /// The parsed URL parameters, and messages for the invalid ones.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -19,6 +20,8 @@ pub(crate) struct Params {
     pub(crate) options: SessionOptions,
     /// The playground switches pre-vote and the check of the quorum off, which the Raft paper lacks.
     pub(crate) is_paper: bool,
+    /// The playground spreads its members over this many zones. 0 for none.
+    pub(crate) zones: usize,
     /// Run each member in a separate worker.
     pub(crate) workers: bool,
     /// False disables completion regardless of the saved settings, for exams.
@@ -183,6 +186,10 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
         }
         "raft" if matches!(value, "paper" | "etcd") => params.is_paper = value == "paper",
         "raft" => return Err(not_known(&["etcd", "paper"], "etcd")),
+        "zones" => {
+            let count = value.parse().ok().filter(|_| ZONE_COUNTS.contains(&value));
+            params.zones = count.ok_or_else(|| not_known(&ZONE_COUNTS, "0"))?;
+        }
         "present" => params.is_presented = true,
         "lessons" | "practice" | "teach" => {
             let section = Section::from_param(&format!("{name}={value}"));
@@ -282,7 +289,8 @@ pub(crate) fn to_query_string(params: &Params) -> String {
         return format!("?scene={}{rest}", scene.name);
     }
     let raft = if params.is_paper { "&raft=paper" } else { "" };
-    format!("?seed={seed}&members={members}&profile={profile}{v2}{quota}{raft}{rest}")
+    let zones = if params.zones > 0 { format!("&zones={}", params.zones) } else { String::new() };
+    format!("?seed={seed}&members={members}&profile={profile}{v2}{quota}{raft}{zones}{rest}")
 }
 
 pub(crate) const WHITEBOARD: &str = "logs-whiteboard";

@@ -30,6 +30,10 @@ impl Schedule {
         idle_interval_ticks: 10,
         rest_ticks: 0,
     };
+
+    /// Whenever a command begins or ends.
+    pub(crate) const EVERY_COMMAND: Schedule =
+        Schedule { version: |state| [state.command_count(), 0], ..Schedule::EVERY_MOMENT };
 }
 
 #[derive(Default)]

@@ -65,6 +65,7 @@ macro_rules! timeline_queries {
 timeline_queries! {
     AllFacts => facts::Facts, |_| timeline::Query::Facts { since_us: 0 };
     EventSentences => timeline::events::Events, |_| timeline::Query::Events;
+    store_report::mvcc::Query => Option<store_report::mvcc::Report>, timeline::Query::History;
     Membership => draw::members::Report, |_| timeline::Query::Membership;
     PreviousStep => Option<Micros>,
         |it| timeline::Query::Overview(overview::Query::PreviousStep(it.0));

@@ -50,8 +50,12 @@ pub(crate) struct SessionState {
 pub(crate) struct Subjects {
     /// A lesson step's filter for the keys. Each new one replaces the user's own.
     pub(crate) key_prefix: Option<ByIdentity<String>>,
-    /// The filter for the keys' history, as typed.
-    pub(crate) history_prefix: yew::AttrValue,
+    /// The step is about the keys' revisions, and not about their list.
+    pub(crate) has_revisions: bool,
+    /// The key that the Data view looks for, as typed.
+    pub(crate) data_key: yew::AttrValue,
+    /// The machine that the Connections view shows. If empty, it follows the last request.
+    pub(crate) machine: String,
     /// If the cluster has no member of that name, the first is shown.
     pub(crate) member: String,
 }
@@ -140,6 +144,11 @@ impl SessionState {
             plays: !self.is_paused(),
         };
         self.seeking.as_ref().map_or(shown, |seeking| seeking.target)
+    }
+
+    /// Grows whenever a command begins or ends.
+    pub(crate) fn command_count(&self) -> u64 {
+        u64::from(self.branches.applied) + self.branches.log().results.len() as u64
     }
 
     pub(crate) fn is_explaining(&self) -> bool {

@@ -5,7 +5,6 @@ pub(crate) mod board;
 pub(crate) mod diagram;
 pub(crate) mod events;
 pub(crate) mod explanation;
-pub(crate) mod history;
 pub(crate) mod inside;
 pub(crate) mod keys;
 pub(crate) mod kubernetes;
@@ -15,6 +14,7 @@ pub(crate) mod raft_log;
 pub(crate) mod registry;
 pub(crate) mod requests;
 pub(crate) mod sequence;
+mod surveys;
 
 use crate::browser::language::say;
 use crate::session::handle::{Request, SessionHandle};
@@ -34,6 +34,17 @@ pub(crate) struct ViewContext<'s> {
     pub(crate) offers_explanations: bool,
     /// A lesson says what to do next, so the view does not.
     pub(crate) is_guided: bool,
+    pub(crate) key_parts: KeyParts,
+    pub(crate) tab: Tab,
+}
+
+/// The parts of the Keys view. A lesson shows only the one that its step is about.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum KeyParts {
+    #[default]
+    List,
+    Revisions,
+    Both,
 }
 
 /// A detail tab's share of the stage. The diagram has the rest.
@@ -92,10 +103,11 @@ macro_rules! tabs {
 tabs! {
     Sequence: texts("Sequence"), "side-sequence", Most, Tall,    sequence;
     Log:      texts("Raft log"), "side-log",      Half, Strip,   raft_log;
-    Keys:     texts("Keys"),     "side-keys",     Half, Strip,   keys;
-    History:  texts("History"),  "side-history",  Most, Chart,   history;
+    Keys:     texts("Keys"),     "side-keys",     All,  Strip,   keys;
     Inside:   texts("Inside"),   "side-inside",   All,  Tallest, inside;
     Members:  texts("Members"),  "side-members",  Most, Tallest, membership;
+    Connections: texts("Connections"), "side-connections", All, Tall, surveys;
+    Data:     texts("Data"),     "side-data",     All,  Tall,    surveys;
     Metrics:  texts("Metrics"),  "side-metrics",  Most, Chart,   metrics;
     Events:   texts("Events"),   "side-events",   Half, Strip,   events;
     Requests: texts("Requests"), "side-requests", Half, Strip,   requests;
@@ -109,6 +121,11 @@ impl Tab {
     /// A lesson without a translation names it in English.
     pub(crate) fn is_named(self, name: &str) -> bool {
         name == self.english_title() || name == self.title()
+    }
+
+    /// Whether it points at a fault, as an explanation does.
+    pub(crate) fn is_diagnosis(self) -> bool {
+        matches!(self, Tab::Connections | Tab::Data)
     }
 
     /// The tabs of a simulated cluster. Only `etcd-lab up` has real clients' requests.
@@ -215,10 +232,13 @@ pub(crate) fn is_about_raft(spot: &HighlightTarget) -> bool {
     )
 }
 
-/// The entry points of `inside.wasm`. It has the Inside tab and the explanations.
+/// The entry points of `inside.wasm`. It has the explanations, and the tabs Inside, Connections and Data.
 #[derive(Clone, Copy)]
 struct Module {
     render: fn(ViewContext<'_>) -> Html,
+    render_survey: fn(ViewContext<'_>) -> Html,
+    illustrate:
+        fn(&[u8], &why_data::Explanation, &why_data::Exhibit, &SessionState) -> Option<Html>,
     explain: fn(&why::Facts, &why_data::Question) -> why_data::Explanation,
     judge_repair: fn(&mut why_data::Explanation, &[u8]),
 }
@@ -231,6 +251,8 @@ split_point! {
     fn load() -> Module {
         Module {
             render: inside::view::render,
+ render_survey: surveys::render_loaded,
+ illustrate: surveys::illustrate,
             explain: diagnosis::explain,
             judge_repair: diagnosis::judge_repair,
         }

@@ -9,6 +9,7 @@ pub(crate) mod cells;
 pub(crate) mod extras;
 pub(crate) mod figure;
 pub(crate) mod goals;
+pub(crate) mod heading;
 pub(crate) mod icons;
 pub(crate) mod link_field;
 pub(crate) mod log_grid;

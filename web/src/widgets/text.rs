@@ -6,6 +6,8 @@ use yew::prelude::*;
 
 /// The same in every language.
 pub(crate) const PRODUCT_NAME: &str = "etcd-lab";
+pub(crate) const ETCD: &str = "etcd";
+pub(crate) const API_SERVER: &str = "kube-apiserver";
 
 /// `48 212`, with thin spaces.
 pub(crate) fn group_digits(number: u64) -> String {

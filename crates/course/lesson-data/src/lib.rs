@@ -329,6 +329,10 @@ pub enum HighlightTarget {
     Inside(String),
     /// `registry sizes`: the treemap of `/registry`.
     RegistrySizes,
+    /// `connections MACHINE`, or `connections` for the machine of the last request: ports and routes.
+    Connections(String),
+    /// `data KEY`, or `data` without a subject: snapshots and data directories.
+    Data(String),
 }
 
 impl HighlightTarget {
@@ -358,6 +362,10 @@ impl HighlightTarget {
             ["inside"] => HighlightTarget::Inside(String::new()),
             ["inside", name] => HighlightTarget::Inside(name.into()),
             ["metrics"] => HighlightTarget::Metrics,
+            ["connections"] => HighlightTarget::Connections(String::new()),
+            ["connections", machine] => HighlightTarget::Connections(machine.into()),
+            ["data"] => HighlightTarget::Data(String::new()),
+            ["data", key] => HighlightTarget::Data(key.into()),
             _ => return None,
         })
     }

@@ -4,13 +4,24 @@ use lesson_data::{Block, HighlightTarget, Inline};
 
 use crate::markdown::plain_text;
 
-const TABS: [&str; 8] =
-    ["Sequence", "Raft log", "Keys", "History", "Inside", "Members", "Metrics", "Events"];
+const TABS: [&str; 9] = [
+    "Sequence",
+    "Raft log",
+    "Keys",
+    "Connections",
+    "Data",
+    "Inside",
+    "Members",
+    "Metrics",
+    "Events",
+];
 
 /// The tab that the page opens for a step's `picture`.
 pub(crate) fn opened_tab(picture: &[HighlightTarget]) -> Option<&'static str> {
     let ranked = picture.iter().filter_map(|part| match part {
-        HighlightTarget::History(_) => Some((0, "History")),
+        HighlightTarget::Connections(_) => Some((0, "Connections")),
+        HighlightTarget::Data(_) => Some((0, "Data")),
+        HighlightTarget::History(_) => Some((0, "Keys")),
         HighlightTarget::Inside(_) => Some((1, "Inside")),
         HighlightTarget::Keys(_) => Some((2, "Keys")),
         HighlightTarget::Membership => Some((3, "Members")),
@@ -49,9 +60,9 @@ mod tests {
             ])]
         };
         let keys = HighlightTarget::Keys(String::new());
-        let history = opened_tab(&[keys.clone(), HighlightTarget::History(String::new())]);
-        assert_eq!(find_unopened_tab(&text("Look at the "), history), Some("Keys"));
-        assert_eq!(find_unopened_tab(&text("Open the "), history), None);
+        let data = opened_tab(&[keys.clone(), HighlightTarget::Data(String::new())]);
+        assert_eq!(find_unopened_tab(&text("Look at the "), data), Some("Keys"));
+        assert_eq!(find_unopened_tab(&text("Open the "), data), None);
         assert_eq!(find_unopened_tab(&text("Look at the "), opened_tab(&[keys])), None);
     }
 }

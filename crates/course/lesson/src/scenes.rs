@@ -240,10 +240,10 @@ impl Reader<'_> {
         let mut diagram = Vec::new();
         for spot in spots {
             match HighlightTarget::parse(spot.get_ref()) {
-                Some(spot @ (HighlightTarget::Log | HighlightTarget::Keys(_) | HighlightTarget::Member(_) | HighlightTarget::Registry | HighlightTarget::Membership | HighlightTarget::History(_) | HighlightTarget::Metrics | HighlightTarget::Inside(_))) => {
+                Some(spot @ (HighlightTarget::Log | HighlightTarget::Keys(_) | HighlightTarget::Member(_) | HighlightTarget::Registry | HighlightTarget::Membership | HighlightTarget::History(_) | HighlightTarget::Metrics | HighlightTarget::Inside(_) | HighlightTarget::Connections(_) | HighlightTarget::Data(_))) => {
                     diagram.push(spot)
                 }
-                _ => self.add_problem(spot, "a scene's `picture` may contain only log, members, registry, metrics, keys PREFIX, history PREFIX, inside NAME and member NAME"),
+                _ => self.add_problem(spot, "a scene's `picture` may contain only log, members, registry, metrics, keys PREFIX, history PREFIX, inside NAME, connections MACHINE, data KEY and member NAME"),
             }
         }
         diagram

@@ -223,7 +223,7 @@ fn manifest_errors_are_reported_with_their_line() {
         (
             "\"keys a\"",
             "\"moon\"",
-            "v1/lesson.toml:15: unknown name in `picture`; use console, leader, member NAME, link FROM TO, messages, log, quorum, timers, revision, clock, registry, metrics, inside [NAME], keys [PREFIX] or history [PREFIX]",
+            "v1/lesson.toml:15: unknown name in `picture`; use console, leader, member NAME, link FROM TO, messages, log, quorum, timers, revision, clock, registry, metrics, inside [NAME], connections [MACHINE], data [KEY], keys [PREFIX] or history [PREFIX]",
         ),
         (
             ", \"etcdctl put a 1 &\"",

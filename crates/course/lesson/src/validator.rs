@@ -140,7 +140,7 @@ impl ManifestValidator<'_> {
         for spot in &row.picture {
             match HighlightTarget::parse(spot.get_ref()) {
                 Some(spot) => diagram.push(spot),
-                None => self.add_problem(spot, "unknown name in `picture`; use console, leader, member NAME, link FROM TO, messages, log, quorum, timers, revision, clock, registry, metrics, inside [NAME], keys [PREFIX] or history [PREFIX]"),
+                None => self.add_problem(spot, "unknown name in `picture`; use console, leader, member NAME, link FROM TO, messages, log, quorum, timers, revision, clock, registry, metrics, inside [NAME], connections [MACHINE], data [KEY], keys [PREFIX] or history [PREFIX]"),
             }
         }
         let shows_inside = diagram.iter().any(|it| matches!(it, HighlightTarget::Inside(_)));

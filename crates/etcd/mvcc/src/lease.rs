@@ -85,6 +85,8 @@ pub struct Lessor {
     attached: BTreeMap<Bytes, i64>,
     /// Kept by the primary only.
     expiries: Option<Expiries>,
+    /// The time from which the last promotion has counted the leases.
+    restart_us: Micros,
     checkpoints: Checkpoints,
 }
 
@@ -97,6 +99,7 @@ impl Lessor {
             leases: BTreeMap::new(),
             attached: BTreeMap::new(),
             expiries: None,
+            restart_us: 0,
             checkpoints: Checkpoints::default(),
         }
     }
@@ -239,6 +242,13 @@ impl Lessor {
     }
 
     /// The lease's expiry time; `None` if it is unknown or this is not the primary.
+    /// Whether a lease's timer still runs from the last promotion, and not from a grant or a renewal.
+    pub fn is_restarted(&self, id: i64) -> bool {
+        let fresh_us = self.leases.get(&id).map(|it| seconds_to_micros(it.restart_ttl_s()));
+        let expiry = self.expiry(id).zip(fresh_us);
+        expiry.is_some_and(|(own, fresh_us)| own == self.restart_us.saturating_add(fresh_us))
+    }
+
     fn expiry(&self, id: i64) -> Option<Micros> {
         self.expiries.as_ref()?.get(id)
     }

@@ -118,7 +118,7 @@ fn note_listed_member(draft: &mut Diagnosis<'_, '_>, run: &Run, program: Program
 }
 
 /// Whether a run failed on its way to a member: at its address, its listener or the handshake.
-fn is_unconnected(machines: &Machines<'_>, run: &Run) -> bool {
+pub(crate) fn is_unconnected(machines: &Machines<'_>, run: &Run) -> bool {
     let Some(last) = deciding_call(run) else {
         // It has waited without a call, as for a name that does not resolve.
         return run.ended_us.is_some_and(|ended_us| ended_us > run.began_us + 1_000_000);

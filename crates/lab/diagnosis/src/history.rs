@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use primitives::Micros;
 use timeline::facts::{ClusterState, MemberIndex, WriteFact};
 use why::keys::{KeyVersion, may_be_outdated, tell_last_change};
-use why_data::inspection::Restored;
+use world_view::Contents;
 
 use crate::machines::{Finding, Machines, Program, data, identity, restores};
 use crate::{Diagnosis, Values, code, fill, quote, say};
@@ -48,7 +48,7 @@ pub(crate) struct History<'f, 'k> {
 struct Replacement<'f> {
     finding: Finding,
     time_us: Micros,
-    restored: Option<&'f Restored>,
+    restored: Option<&'f Contents>,
 }
 
 impl<'f> Replacement<'f> {
@@ -141,8 +141,8 @@ impl<'f, 'k> History<'f, 'k> {
     /// The wanted keys that the member has, as far as the record tells.
     pub(crate) fn stored_keys(&self) -> BTreeSet<&'f [u8]> {
         let replacement = self.replacement.as_ref();
-        let restored = replacement.and_then(|it| Some((it.time_us, it.restored?.keys.as_ref()?)));
-        let initial = restored.iter().flat_map(|(_, keys)| *keys).map(String::as_bytes);
+        let restored = replacement.and_then(|it| Some((it.time_us, &it.restored?.keys)));
+        let initial = restored.iter().flat_map(|(_, keys)| *keys).map(Vec::as_slice);
         let mut keys = BTreeSet::from_iter(initial.filter(|it| self.wanted.has(it)));
         for version in self.kept() {
             match restored {

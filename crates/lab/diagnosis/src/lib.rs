@@ -6,6 +6,8 @@
 //!
 //! [`explain`] only proposes a repair. [`judge_repair`] offers it once it has passed a trial.
 //!
+//! [`survey_connections`] and [`survey_stores`] report the same links for the views Connections and Data.
+//!
 //! No typed line is searched. The shell and the programs report what ran, and crate `causes`
 //! recognises their errors.
 
@@ -26,7 +28,7 @@ mod servers;
 mod telling;
 
 use causes::{Cause, mentions};
-pub use machines::judge_repair;
+pub use machines::{judge_repair, survey_connections, survey_stores};
 pub use output::answer;
 use primitives::{fill, texts};
 use why::draft::{Draft, Probe};

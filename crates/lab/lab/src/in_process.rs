@@ -251,7 +251,7 @@ impl InProcess {
         let others = (0..self.members.len() as u16).filter(|actor| *actor != source);
         others
             .filter_map(|actor| member(actor)?.history(&query.watchers_only(), self.lab.now()))
-            .for_each(|other| report.add_watchers(other));
+            .for_each(|other| report.merge(other));
         Some(report)
     }
 

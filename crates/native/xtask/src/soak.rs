@@ -211,8 +211,8 @@ fn run_kill_tests(workspace: &Workspace) -> Result<()> {
 }
 
 /// The sweeps that `soak why` takes, and `soak sweeps` leaves out.
-const EXPLANATION_TESTS: [&str; 4] =
-    ["why::generated", "true_pictures::", "mistakes::", "three_oddities"];
+const EXPLANATION_TESTS: [&str; 5] =
+    ["why::generated", "true_pictures::", "true_surveys::", "mistakes::", "three_oddities"];
 
 fn test_explanations(workspace: &Workspace) -> Result<()> {
     run(test_command(workspace, "slow")?.args(EXPLANATION_TESTS).env(SAMPLE_STEP_VARIABLE, "1"))

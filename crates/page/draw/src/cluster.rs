@@ -47,7 +47,9 @@ pub fn clusters(frame: &Frame) -> Vec<Cluster<'_>> {
     let mut found: Vec<Cluster> = Vec::new();
     for member in &frame.members {
         let id = infer_cluster_id(member, frame);
-        match found.iter_mut().find(|cluster| cluster.id == id) {
+        let is_own =
+            |it: &&mut Cluster| it.id == id && it.members.iter().all(|it| !are_apart(it, member));
+        match found.iter_mut().find(is_own) {
             Some(cluster) => cluster.members.push(member),
             None => {
                 let members = vec![member];
@@ -63,10 +65,21 @@ pub fn clusters(frame: &Frame) -> Vec<Cluster<'_>> {
     found
 }
 
+/// Whether two members with one cluster ID are in separate clusters. The ID is a hash of the first
+/// member list, so restores with the same flags get the same one, and `--force-new-cluster` keeps it.
+fn are_apart(one: &MemberView, other: &MemberView) -> bool {
+    let is_twin = one.id == other.id;
+    let is_shared = |peer: &PeerView| {
+        !(is_twin && peer.id == one.id) && other.peers.iter().any(|it| it.id == peer.id)
+    };
+    // A member that was removed long ago has only an outdated list.
+    let is_current = |it: &&MemberView| !it.peers.is_empty() && (is_twin || !it.can_start());
+    [one, other].iter().all(is_current) && !one.peers.iter().any(is_shared)
+}
+
 /// The cluster that a member of the frame belongs to.
 pub fn cluster_of<'a>(frame: &'a Frame, member: &MemberView) -> Option<Cluster<'a>> {
-    let of = |cluster: &Cluster| cluster.members.iter().any(|m| m.name == member.name);
-    clusters(frame).into_iter().find(of)
+    clusters(frame).into_iter().find(|it| it.has(member))
 }
 
 /// A member's cluster ID. If it has not reported one, that of a member which lists it as a peer.
@@ -80,6 +93,10 @@ fn infer_cluster_id(member: &MemberView, frame: &Frame) -> u64 {
 }
 
 impl<'a> Cluster<'a> {
+    pub(crate) fn has(&self, member: &MemberView) -> bool {
+        self.members.iter().any(|it| it.name == member.name)
+    }
+
     /// Whether any of its members has a process.
     pub(crate) fn is_running(&self) -> bool {
         self.members.iter().any(|member| matches!(member.status, Status::Running | Status::Paused))

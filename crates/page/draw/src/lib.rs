@@ -14,6 +14,8 @@ pub mod byte_text;
 pub mod classics;
 mod client;
 mod cluster;
+pub mod connections;
+pub mod data;
 mod details;
 
 pub mod external_clients;

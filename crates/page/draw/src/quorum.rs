@@ -1,6 +1,6 @@
 //! The quorum gauge beside the headline, and the sentence on fault tolerance.
 
-use crate::cluster::{Cluster, clusters};
+use crate::cluster::{Cluster, ConfigRole, clusters};
 use crate::headline::is_new_cluster;
 use primitives::{Language, plural, texts};
 use world_view::Frame;
@@ -61,5 +61,32 @@ pub(crate) fn describe_fault_tolerance(cluster: &Cluster, language: &Language) -
             "The cluster can survive {0} failures.",
         ),
     };
-    language.fill(text, &[&spare])
+    let text = language.fill(text, &[&spare]);
+    match describe_fatal_zones(cluster, language).filter(|_| spare > 0) {
+        Some(zones) => {
+            format!("{text} {}", language.fill("It cannot survive the loss of {0}.", &[&zones]))
+        }
+        None => text,
+    }
+}
+
+/// The zones that have voters, each with the number of voters that would be up without it.
+pub(crate) fn zone_losses<'c>(cluster: &Cluster<'c>) -> Vec<(&'c str, usize)> {
+    let voters = cluster.members.iter().filter(|it| cluster.config_role(it) == ConfigRole::Voter);
+    let mut zones = Vec::from_iter(voters.map(|it| &*it.zone).filter(|it| !it.is_empty()));
+    primitives::sort_by(&mut zones, Ord::cmp);
+    zones.dedup();
+    let loss = |zone| {
+        let mut rest = cluster.clone();
+        rest.members.retain(|it| it.zone != zone);
+        (zone, rest.available_voters())
+    };
+    zones.into_iter().map(loss).collect()
+}
+
+/// The zones without which there is no quorum, as `zone a or zone b`.
+pub(crate) fn describe_fatal_zones(cluster: &Cluster, language: &Language) -> Option<String> {
+    let fatal = zone_losses(cluster).into_iter().filter(|it| it.1 < cluster.quorum());
+    let names = fatal.map(|it| language.fill("zone {0}", &[&it.0]));
+    names.reduce(|one, other| language.fill("{0} or {1}", &[&one, &other]))
 }

@@ -36,7 +36,7 @@ impl PendingHistory {
 
     fn post(&mut self) {
         if let Some(report) = &mut self.report {
-            self.others.drain(..).for_each(|other| report.add_watchers(other));
+            self.others.drain(..).for_each(|other| report.merge(other));
         }
         post(&FromLab::Timeline { call: self.call, answer: primitives::encode(&self.report) });
     }

@@ -36,6 +36,9 @@ impl World {
 
         let mut output = String::new();
         match action {
+            Action::Member { kind, member } if self.zones.iter().any(|it| it.1 == *member) => {
+                self.act_on_zone(time, member, *kind)?;
+            }
             Action::Member { kind: ProcessAction::Start, member } => {
                 output = self.start_named_member(time, member)?;
             }
@@ -71,6 +74,20 @@ impl World {
         self.record_partition(time);
         self.record_changes(time);
         Ok(output)
+    }
+
+    /// Acts on each member of a zone that is in a state for it. It fails only if none is.
+    fn act_on_zone(
+        &mut self,
+        time: Micros,
+        zone: &str,
+        kind: ProcessAction,
+    ) -> Result<(), LabError> {
+        let own =
+            Vec::from_iter(MemberIndex::of(&self.members).filter(|at| self.zone_of(*at) == zone));
+        let results = own.into_iter().map(|at| self.apply_member_action(time, at, kind));
+        let empty = || Err(UnknownMember.error(format!("zone '{zone}' has no member")));
+        results.reduce(Result::or).unwrap_or_else(empty)
     }
 
     /// Starts a member, which may be one that `member add` has announced. Returns the command's output.
@@ -227,11 +244,16 @@ impl World {
         Ok(())
     }
 
-    /// Resolves names to network endpoints. If machines have separate addresses, a name (even a
+    /// Resolves names of members, machines and zones to network endpoints. If machines have separate addresses, a name (even a
     /// member's) selects everything that runs on that machine. Otherwise it selects one member.
     pub(crate) fn actors_named(&self, names: &[String]) -> Result<Vec<ActorId>, LabError> {
+        let expand = |name: &String| {
+            let places = self.zones.iter().filter(|it| it.1 == *name);
+            let own = Vec::from_iter(places.map(|it| self.name(it.0).to_string()));
+            if own.is_empty() { vec![name.clone()] } else { own }
+        };
         let mut found = Vec::new();
-        for name in names {
+        for name in &Vec::from_iter(names.iter().flat_map(expand)) {
             if !self.has_network() {
                 found.push(ActorId::from(self.find_member(name)?));
                 continue;
@@ -261,7 +283,8 @@ impl World {
     pub(crate) fn handle_trace(&mut self, time: Micros, actor: MemberIndex, trace: &Trace) {
         let id_name = |id: u64| {
             // 0 means no member, but is also the id of one that has not joined yet.
-            let slot = self.members.iter().find(|slot| slot.id == id && id != 0);
+            let mut slots = [&self.members[actor]].into_iter().chain(&self.members);
+            let slot = slots.find(|slot| slot.id == id && id != 0);
             slot.map(|slot| slot.name.clone()).unwrap_or_default()
         };
         match *trace {

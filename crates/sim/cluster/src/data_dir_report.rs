@@ -10,7 +10,8 @@ use bolt::Db;
 use bytes::Bytes;
 use prost::Message;
 use proto::mvccpb::KeyValue;
-use world_view::{DataDirReport, EmptyStart};
+use timeline::facts::Database;
+use world_view::{Contents, DataDirReport, EmptyStart};
 
 use crate::World;
 use crate::data_dirs::DirKey;
@@ -21,21 +22,36 @@ pub const DATABASE: &str = "member/snap/db";
 /// The length of a revision in the `key` bucket. A tombstone has one byte more.
 const REVISION_BYTES: usize = 17;
 
-/// The number of keys at the newest revision of an etcd database. `None` if it is unreadable.
-pub fn count_keys(database: Bytes) -> Option<u64> {
-    let db = Db::open(database).ok()?;
+/// Replays the bucket `key`, whose keys are revisions. `None` if the file is no database of etcd.
+pub fn read_contents(database: Bytes) -> Option<Contents> {
+    let db = Db::open(database.clone()).ok()?;
     let bucket = db.bucket(b"key").ok()??;
     let mut keys = BTreeSet::new();
+    let mut revision = 1;
     for pair in db.pairs(&bucket).ok()? {
-        let (revision, value) = pair.ok()?;
-        let key = KeyValue::decode(value).ok()?.key;
-        if revision.len() > REVISION_BYTES {
+        let (id, value) = pair.ok()?;
+        revision = i64::from_be_bytes(*id.first_chunk()?);
+        let key = KeyValue::decode(value).ok()?.key.to_vec();
+        // `--bump-revision` writes a revision without a key.
+        if id.len() > REVISION_BYTES || key.is_empty() {
             keys.remove(&key)
         } else {
             keys.insert(key)
         };
     }
-    Some(keys.len() as u64)
+
+    let members = db.bucket(b"members").ok().flatten();
+    Some(Contents {
+        hash: primitives::fnv1a_64(&database),
+        revision,
+        keys: Vec::from_iter(keys),
+        member_count: members.and_then(|it| Some(db.pairs(&it).ok()?.count())).unwrap_or(0),
+    })
+}
+
+/// The number of keys at the newest revision of an etcd database. `None` if it is unreadable.
+pub fn count_keys(database: Bytes) -> Option<u64> {
+    Some(read_contents(database)?.keys.len() as u64)
 }
 
 /// The data that a member's earlier processes had.
@@ -103,6 +119,27 @@ impl World {
             ..DataDirReport::default()
         });
         used.chain(left).chain(moved).collect()
+    }
+
+    /// The databases that members have closed. Their machines' copies may be older.
+    pub(crate) fn closed_databases(&self) -> Vec<Database> {
+        let ended = self.members.iter().filter(|it| !it.process.is_alive());
+        let ended = ended.map(|it| (it.machine, &it.data_dir, &it.disk));
+        let left = self.data_dirs.iter().map(|(key, disk)| (key.machine, &key.path, disk));
+        let in_place = ended.chain(left).filter(|it| !it.2.is_externally_modified());
+        let in_place = in_place.map(|(machine, path, disk)| {
+            (machine, reported_path(path, &DirLocation::InPlace), disk.read_file(DATABASE))
+        });
+        let moved = self.closed_files.iter().map(|(key, closed)| {
+            let file = closed.files.iter().find(|it| it.path == DATABASE);
+            let is_moved = matches!(closed.location, DirLocation::Moved(_));
+            let path = reported_path(&key.path, &closed.location).filter(|_| is_moved);
+            (key.machine, path, file.map(|it| it.bytes.clone()))
+        });
+        let databases = in_place.chain(moved).filter_map(|(machine, path, file)| {
+            Some(Database { machine: machine.host, path: path?, contents: read_contents(file?)? })
+        });
+        databases.collect()
     }
 }
 

@@ -164,7 +164,8 @@ impl World {
     }
 
     fn set_zone(&mut self, name: &str, members: &[String]) -> Result<(), String> {
-        if name == "leader" || self.actors_named(&[name.into()]).is_ok() {
+        let is_new = self.zones.iter().all(|it| it.1 != name);
+        if name == "leader" || (is_new && self.actors_named(&[name.into()]).is_ok()) {
             return Err(format!("'{name}' already names a member or a machine"));
         }
         let places = self.places_named(members)?;

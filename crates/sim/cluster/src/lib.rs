@@ -55,7 +55,7 @@ pub use actor::{
     MemberEvent, MemberStart, OpenSocket, PeerTls, Prompt, Socket, SocketOwner, Volume,
 };
 pub use checkers::{CheckedCounts, EventCounts};
-pub use data_dir_report::{DATABASE, count_keys};
+pub use data_dir_report::{DATABASE, count_keys, read_contents};
 pub use delays::{Delay, DelayKind, Trigger};
 pub use disk_faults::DiskTally;
 pub use error::{LabError, LabErrorKind};

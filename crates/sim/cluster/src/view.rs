@@ -275,7 +275,8 @@ impl World {
         let status_now = final_status.as_ref().unwrap_or(&statuses[at]);
         let slot = &self.members[at];
         let name = |id: u64| {
-            let found = self.members.iter().find(|slot| slot.id == id && id != 0);
+            // Members that were restored with the same flags have the same id.
+            let found = [slot].into_iter().chain(&self.members).find(|it| it.id == id && id != 0);
             found.map(|slot| slot.name.clone()).unwrap_or_default()
         };
         let names = |ids: &[u64]| ids.iter().map(|id| name(*id)).collect();

@@ -110,6 +110,8 @@ pub enum Request {
     Txn {
         comparisons: Vec<Comparison>,
         can_write: bool,
+        /// The first operations for success, and for failure.
+        branches: [Vec<Operation>; 2],
     },
     Watch {
         revision: i64,
@@ -150,6 +152,40 @@ pub struct Comparison {
     /// `=`, `!`, `<` or `>`.
     pub operator: u8,
     pub target: ComparisonTarget,
+}
+
+/// A request within a transaction.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Operation {
+    pub kind: OperationKind,
+    pub key: Vec<u8>,
+    /// The start of a put's value.
+    pub value: Vec<u8>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum OperationKind {
+    Get,
+    Put,
+    Delete,
+    Txn,
+}
+
+impl Comparison {
+    /// Whether it holds for a key whose own value has this order against the wanted one.
+    pub fn holds(&self, order: std::cmp::Ordering) -> bool {
+        match self.operator {
+            b'=' => order.is_eq(),
+            b'!' => order.is_ne(),
+            b'<' => order.is_lt(),
+            _ => order.is_gt(),
+        }
+    }
+
+    /// As etcdctl spells it.
+    pub fn operator_text(&self) -> String {
+        if self.operator == b'!' { "!=".into() } else { char::from(self.operator).into() }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

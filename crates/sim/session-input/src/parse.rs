@@ -6,8 +6,8 @@ use crate::action::{
 
 /// The usage text that `lab help` and a bare `lab` print.
 pub const USAGE: &str = "\
-usage: lab kill|stop|start|pause|resume|wipe|trap MEMBER
-       lab cut 'm1|m2,m3'     partition the network (also: lab partition)
+usage: lab kill|stop|start|pause|resume|wipe|trap MEMBER|ZONE
+       lab cut 'm1|m2,m3'     partition members or zones (also: lab partition)
        lab cut 'm1>m2'        cut one direction only
        lab heal               heal all partitions
        lab latency m1 m2 80ms|off     set the one-way latency of a link

@@ -6,8 +6,8 @@
 use std::collections::VecDeque;
 
 pub use host_query::{
-    Answer, CertificateError, Client, Comparison, ComparisonTarget, ErrorKind, RangeNeeds, Request,
-    TypedLine,
+    Answer, CertificateError, Client, Comparison, ComparisonTarget, ErrorKind, Operation,
+    OperationKind, RangeNeeds, Request, TypedLine,
 };
 use primitives::{Micros, Role};
 pub use raft_rules::{CampaignTrigger, KeyChange, RaftDecision, VoteRefusal, Write, WriteKind};
@@ -42,6 +42,16 @@ pub struct Facts {
     pub writes_complete_us: Micros,
     /// By machine: its encoded state and history. Only a diagnosis asks for them.
     pub inspections: Vec<Vec<u8>>,
+    /// They come with the inspections.
+    pub closed_databases: Vec<Database>,
+}
+
+/// The database in a data directory.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Database {
+    pub machine: HostId,
+    pub path: String,
+    pub contents: world_view::Contents,
 }
 
 impl Facts {
@@ -59,6 +69,7 @@ pub struct Member {
     pub serves_v2: bool,
     /// The number of keys at its latest batch commit.
     pub keys: u64,
+    pub revision: i64,
     pub quota_bytes: u64,
     /// It last ended because its machine was replaced by an empty one.
     pub has_lost_machine: bool,

@@ -11,6 +11,7 @@ pub use host_query::{
 use primitives::Micros;
 use serde::{Deserialize, Serialize};
 use timeline::facts::TypedLine;
+use world_view::Contents;
 use world_view::kubernetes::control_plane::MachineReport;
 use world_view::kubernetes::storage::StorageReport;
 
@@ -80,6 +81,10 @@ pub struct File {
     pub data: Option<u64>,
     /// It is a bbolt database, without the hash that ends a snapshot.
     pub is_bare_database: bool,
+    /// For a snapshot or a data directory.
+    pub contents: Option<Contents>,
+    /// For a data directory, from its log.
+    pub cluster_id: Option<u64>,
 }
 
 impl File {
@@ -194,7 +199,10 @@ pub struct Execution {
     pub has_found_nothing: bool,
     /// The directory that etcd was started on, or that a restore has written.
     pub data_dir: Option<DataDir>,
-    pub restored: Option<Restored>,
+    /// The snapshot that it has restored.
+    pub restored: Option<Contents>,
+    /// The hash of the snapshot that it has saved.
+    pub saved: Option<u64>,
     /// The error that it ended with, in one line. The diagnosis fills in this and the next.
     pub error: String,
     /// Its line was typed on another machine, or came through `ssh`.
@@ -238,15 +246,6 @@ pub struct DataDir {
     pub path: String,
     /// As in [`File::data`]. `None` if it had no log.
     pub data: Option<u64>,
-}
-
-/// The content of a restored snapshot.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Restored {
-    /// Before any `--bump-revision`.
-    pub revision: i64,
-    /// `None` if there are too many.
-    pub keys: Option<Vec<String>>,
 }
 
 impl Inspection {

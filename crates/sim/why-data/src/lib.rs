@@ -7,6 +7,7 @@ pub mod inspection;
 pub mod markup;
 mod message;
 mod repair;
+pub mod survey;
 
 use std::fmt::{self, Display};
 

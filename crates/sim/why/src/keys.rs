@@ -1,7 +1,5 @@
 //! Explains the stored data: a key's history, leases, comparisons and compaction.
 
-use std::cmp::Ordering;
-
 use primitives::Micros;
 use timeline::facts::{
     Call, ClusterState, Comparison, ComparisonTarget, Facts, KeyChange, Request, WriteFact,
@@ -292,12 +290,7 @@ fn holds(comparison: &Comparison, key: Option<&KeyVersion<'_>>) -> Option<bool> 
         (ComparisonTarget::Value(_), None) => return Some(false),
         (target, _) => numbers(target, key).map(|(_, own, wanted)| own.cmp(&wanted))?,
     };
-    Some(match comparison.operator {
-        b'=' => order == Ordering::Equal,
-        b'!' => order != Ordering::Equal,
-        b'<' => order == Ordering::Less,
-        _ => order == Ordering::Greater,
-    })
+    Some(comparison.holds(order))
 }
 
 /// Tells the comparisons that failed, and blames the writes since each one last held.
@@ -338,11 +331,7 @@ pub fn tell_comparisons<'f>(draft: &mut Draft<'f>, call: &'f Call, comparisons: 
             }
             _ => continue,
         };
-        let operator = if comparison.operator == b'!' {
-            "!=".into()
-        } else {
-            char::from(comparison.operator).to_string()
-        };
+        let operator = comparison.operator_text();
         let written = format!("{target}(\"{}\") {operator} \"{wanted}\"", quote(&comparison.key));
         let text = match last {
             Some(_) => fill("The comparison `{0}` failed: it was `{1}`", &[&written, &actual]),

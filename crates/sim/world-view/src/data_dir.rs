@@ -1,4 +1,4 @@
-//! The members' data directories.
+//! The members' data directories, and the contents of a database.
 
 use serde::{Deserialize, Serialize};
 
@@ -23,4 +23,15 @@ pub struct DataDirReport {
 pub struct EmptyStart {
     /// Unknown if the member was killed, because its database file then lags behind its log.
     pub keys_before: Option<u64>,
+}
+
+/// What a snapshot, or the database of a data directory, holds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Contents {
+    /// A hash of the file, which identifies its copies.
+    pub hash: u64,
+    pub revision: i64,
+    /// Those that exist at that revision, sorted.
+    pub keys: Vec<Vec<u8>>,
+    pub member_count: usize,
 }

@@ -6,7 +6,7 @@
 mod data_dir;
 pub mod kubernetes;
 
-pub use data_dir::{DataDirReport, EmptyStart};
+pub use data_dir::{Contents, DataDirReport, EmptyStart};
 
 use primitives::{MessageKind, Micros, Role, Status};
 use serde::{Deserialize, Serialize};

@@ -537,7 +537,7 @@ pub(crate) fn progress_id(id: &str) -> &str {
 
 pub(crate) fn highlighted_prefix(parts: &[HighlightTarget]) -> Option<&str> {
     parts.iter().find_map(|part| match part {
-        HighlightTarget::Keys(prefix) => Some(prefix.as_str()),
+        HighlightTarget::Keys(prefix) | HighlightTarget::History(prefix) => Some(prefix.as_str()),
         _ => None,
     })
 }

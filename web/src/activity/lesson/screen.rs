@@ -173,7 +173,9 @@ fn tabs_of(step: &LessonStep) -> impl Iterator<Item = Tab> {
         let shows_it = |spot: &HighlightTarget| match spot {
             HighlightTarget::Log => *tab == Tab::Log,
             HighlightTarget::Keys(_) | HighlightTarget::Revision => *tab == Tab::Keys,
-            HighlightTarget::History(_) => *tab == Tab::History,
+            HighlightTarget::History(_) => *tab == Tab::Keys,
+            HighlightTarget::Connections(_) => *tab == Tab::Connections,
+            HighlightTarget::Data(_) => *tab == Tab::Data,
             HighlightTarget::Membership => *tab == Tab::Members,
             HighlightTarget::Inside(_) => *tab == Tab::Inside,
             HighlightTarget::Metrics => *tab == Tab::Metrics,
@@ -288,6 +290,7 @@ impl LessonState {
         let of_spot = |spot: &HighlightTarget| match spot {
             _ if crate::views::key_picture_of(spot).is_some() => Height::Tallest,
             HighlightTarget::Registry => Height::Tall,
+            HighlightTarget::History(_) => Height::Chart,
             _ => Height::Strip,
         };
         let of_tabs = lesson.steps.iter().flat_map(tabs_of).map(Tab::height);

@@ -82,19 +82,26 @@ impl Workbench {
         }
 
         let find = |is_wanted: fn(&&HighlightTarget) -> bool| highlights.iter().find(is_wanted);
-        let subject = find(|it| matches!(it, HighlightTarget::History(_)))
-            .or(find(|it| matches!(it, HighlightTarget::Inside(_))))
-            .or(find(|it| matches!(it, HighlightTarget::Keys(_))));
+        let subject =
+            find(|it| matches!(it, HighlightTarget::Connections(_) | HighlightTarget::Data(_)))
+                .or(find(|it| matches!(it, HighlightTarget::History(_))))
+                .or(find(|it| matches!(it, HighlightTarget::Inside(_))))
+                .or(find(|it| matches!(it, HighlightTarget::Keys(_))));
+        self.session.subjects.has_revisions = matches!(subject, Some(HighlightTarget::History(_)));
         let tab = match subject {
-            Some(HighlightTarget::History(prefix)) => {
-                self.session.subjects.history_prefix = prefix.clone().into();
-                Some(Tab::History)
+            Some(HighlightTarget::Connections(machine)) => {
+                self.session.subjects.machine.clone_from(machine);
+                Some(Tab::Connections)
+            }
+            Some(HighlightTarget::Data(key)) => {
+                self.session.subjects.data_key = key.clone().into();
+                Some(Tab::Data)
             }
             Some(HighlightTarget::Inside(member)) => {
                 self.session.subjects.member.clone_from(member);
                 Some(Tab::Inside)
             }
-            Some(HighlightTarget::Keys(prefix)) => {
+            Some(HighlightTarget::Keys(prefix) | HighlightTarget::History(prefix)) => {
                 self.reduce(Event::KeyPrefix(Some(prefix.clone())));
                 Some(Tab::Keys)
             }

@@ -171,6 +171,8 @@ impl Workbench {
         self.session.diagram.walkthrough.take_if(|it| it.is_inside && tab != Some(Tab::Inside));
         if let (Some(Tab::Inside), Some(name)) = (tab, &self.session.diagram.selected) {
             self.session.subjects.member.clone_from(name);
+        } else if let (Some(Tab::Connections), Some(name)) = (tab, &self.session.diagram.selected) {
+            self.session.subjects.machine.clone_from(name);
         }
     }
 

@@ -66,9 +66,12 @@ pub(super) fn start_named_playground(controller: &Rc<Controller>, params: Params
 
 /// The console's first block is the script of the scene.
 pub(super) fn start_playground(controller: &Rc<Controller>, params: Params) {
-    let paper =
-        params.is_paper.then(|| Scene { script: PAPER_SCRIPT.into(), ..Scene::default() }.into());
-    let scene: Option<Rc<Scene>> = params.scene.clone().or(paper);
+    let names = Vec::from_iter((1..=params.options.members).map(|it| format!("m{it}")));
+    let zones = (params.zones > 0).then(|| draw::members::spread_command(&names, params.zones));
+    let lines = params.is_paper.then(|| PAPER_SCRIPT.to_string()).into_iter().chain(zones);
+    let own = lines.reduce(|one, other| format!("{one}; {other}"));
+    let scene: Option<Rc<Scene>> =
+        params.scene.clone().or(own.map(|script| Scene { script, ..Scene::default() }.into()));
     let script = scene.as_ref().and_then(|it| it.opening());
     let line = scene.filter(|_| script.is_some()).map(|it| it.script.clone());
 
@@ -100,6 +103,7 @@ pub(crate) fn confirm_end_session(controller: &Controller, question: &str) -> bo
         let state = controller.state();
         // The scene's own block does not count as use.
         let opening = state.session.params.is_paper
+            || state.session.params.zones > 0
             || state.session.params.scene.as_ref().is_some_and(|scene| !scene.script.is_empty());
         state.terminal.console.blocks.len() > usize::from(opening)
     };
@@ -127,7 +131,13 @@ pub(crate) fn start_from_query(controller: &Rc<Controller>, query: &str) {
     let params = (*controller.state().session.params).clone();
     confirm_and_replace_cluster(
         controller,
-        Params { options: requested.options, is_paper: requested.is_paper, scene: None, ..params },
+        Params {
+            options: requested.options,
+            is_paper: requested.is_paper,
+            zones: requested.zones,
+            scene: None,
+            ..params
+        },
     );
 }
 
@@ -162,6 +172,7 @@ pub(super) fn scene_params(params: Params, scene: Scene) -> Params {
         options: scene.options.clone(),
         scene: Some(Rc::new(scene)),
         is_paper: false,
+        zones: 0,
         ..params
     }
 }

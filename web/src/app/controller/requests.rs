@@ -163,10 +163,7 @@ impl SessionOwner for Controller {
                 send(&self, ActivityEvent::Help);
             }
             Request::Label(label) => self.change_state(|it| it.session.pressed_label = Some(label)),
-            Request::KeyHistory(prefix) => {
-                self.change_state(|it| it.session.subjects.history_prefix = prefix.into());
-                self.dispatch(Event::Tab(Some(crate::views::Tab::History)));
-            }
+            Request::ShowKeys => self.dispatch(Event::Tab(Some(crate::views::Tab::Keys))),
             Request::KeyPicture(picture) => self.dispatch(PageEvent::KeyPicture(picture)),
             Request::Redraw => self.redraw_after_switch(),
         }

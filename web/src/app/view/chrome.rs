@@ -119,7 +119,8 @@ impl State {
         StageParts {
             has_tabs: true,
             has_headline,
-            has_actions: has_faults && !(is_cramped || is_disconnected),
+            // Members has its own buttons for the same actions.
+            has_actions: has_faults && !(is_cramped || is_disconnected || self.shows_membership()),
             has_time: has_time && !(is_presenting && self.has_small_screen()),
             has_timeline: has_time
                 && has_room

@@ -235,7 +235,7 @@ fn render_detail_tab(controller: &ControllerHandle, state: &State, screen: &Scre
     }
 }
 
-/// The membership, or else the selected member. The playground also has the tables of all.
+/// The membership, or else the selected member. The playground also has the table of all.
 fn render_members(controller: &ControllerHandle, state: &State, screen: &Screen) -> Html {
     let diagram = &state.session.diagram;
     let is_alone =
@@ -258,7 +258,6 @@ fn render_members(controller: &ControllerHandle, state: &State, screen: &Screen)
                     selected={diagram.selected.clone()}
                 />
             }) }
-            { render_if(!is_alone, || render_lazy(controller, state, LazyComponent::Machines)) }
         </>
     }
 }

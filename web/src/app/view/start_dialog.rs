@@ -7,6 +7,7 @@ use crate::app::controller::new_cluster::{start_from_query, start_scene};
 use crate::browser::dom::get_property;
 use crate::browser::language::{fill, say};
 use crate::place::library::view::cards::scene_text;
+use crate::session::params::ZONE_COUNTS;
 use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
 use crate::widgets::text::render_facts_list;
@@ -29,25 +30,24 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn StartDialog(props: &Props) -> Html {
-    let [members, profile, seed, v2, paper] =
-        [use_node_ref(), use_node_ref(), use_node_ref(), use_node_ref(), use_node_ref()];
+    let [members, profile, seed, v2, paper, zones] = &*use_memo((), |()| <[NodeRef; 6]>::default());
     // The switch depends on the chosen release.
     let redraw = use_force_update();
     let release =
         profile.cast::<HtmlSelectElement>().map_or(props.options.profile.clone(), |it| it.value());
     let body = if props.open {
         let begin = {
-            let [members, profile, seed, v2, paper] =
-                [&members, &profile, &seed, &v2, &paper].map(NodeRef::clone);
+            let [members, profile, seed, v2, paper, zones] =
+                [members, profile, seed, v2, paper, zones].map(NodeRef::clone);
             props.controller.on_click(move |controller| {
-                let [members, profile, seed] = [&members, &profile, &seed].map(value_of);
+                let [members, profile, seed, zones] = [&members, &profile, &seed, &zones].map(value_of);
                 let v2 = v2.cast::<HtmlInputElement>().filter(|it| !it.disabled());
                 let v2 = u8::from(v2.is_some_and(|it| it.checked()));
                 let is_paper = paper.cast::<HtmlInputElement>().is_some_and(|it| it.checked());
                 let raft = if is_paper { "paper" } else { "etcd" };
                 start_from_query(
                     controller,
-                    &format!("members={members}&profile={profile}&seed={seed}&v2={v2}&raft={raft}"),
+                    &format!("members={members}&profile={profile}&seed={seed}&v2={v2}&raft={raft}&zones={zones}"),
                 );
             })
         };
@@ -68,12 +68,19 @@ pub(crate) fn StartDialog(props: &Props) -> Html {
                     { render_select(
                         say("Members"),
                         "door-members",
-                        &members,
+                        members,
                         &counts,
                         &props.options.members.to_string(),
                     ) }
-                    { render_select("etcd".into(), "door-profile", &profile, &PROFILES, &props.options.profile) }
-                    { render_v2_switch(&v2, &release, props.options.v2) }
+                    { render_select(
+                        say("Zones"),
+                        "door-zones",
+                        zones,
+                        &ZONE_COUNTS,
+                        &props.controller.state().session.params.zones.to_string(),
+                    ) }
+                    { render_select("etcd".into(), "door-profile", profile, &PROFILES, &props.options.profile) }
+                    { render_v2_switch(v2, &release, props.options.v2) }
                     <label title={say("No pre-vote and no check of the quorum, so no vote request is ignored")}>
                         <input ref={paper} type="checkbox" data-testid="door-paper" checked={is_paper} />
                         { " " }

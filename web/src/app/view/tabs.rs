@@ -122,8 +122,7 @@ fn list_entries(state: &State, screen: &Screen) -> Vec<Entry> {
         });
     }
 
-    let tabs =
-        Tab::ALL.iter().filter(|it| state.session.params.is_attached || **it != Tab::Requests);
+    let tabs = Tab::ALL.iter().filter(|it| state.offers_tab(**it));
     entries.extend(tabs.map(|tab| Entry {
         target: Target::Tab(*tab),
         title: tab.title(),

@@ -196,6 +196,11 @@ pub(crate) fn render_note(session: &SessionHandle, caption: &ShownCaption, now: 
         Some(arrives_us) => button("deliver-next", say("Deliver the next message"))
             .title(text)
             .on_click(session.callback(Request::Deliver { arrives_us })),
+        None if text.is_empty() && draw::history::is_pointed_at(now) => {
+            button("show-keys", say("See it in Keys"))
+                .class("link-like")
+                .on_click(session.callback(Request::ShowKeys))
+        }
         None => html! {
             <p class="stage-note" title={why_data::markup::spans(&text).collect::<String>()}>
                 { render_code_spans(&text) }

@@ -29,9 +29,10 @@ pub(crate) fn Inspector(props: &Props) -> Html {
                 <div key="one" class="one">{ render_detail(member, props) }</div>
             } else {
                 // There may be machines but no members yet.
-                <div key="all" class="all" hidden={props.started && props.frame.members.is_empty()}>
+                <details key="all" class="all member-list" hidden={props.started && props.frame.members.is_empty()}>
+                    <summary data-testid="member-table-open">{ say("Table of members") }</summary>
                     { render_table(props) }
-                </div>
+                </details>
             }
         </div>
     }

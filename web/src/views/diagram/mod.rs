@@ -3,7 +3,6 @@
 pub(crate) mod choices;
 pub(crate) mod headline;
 pub(crate) mod inspector;
-pub(crate) mod machines;
 mod menu;
 
 use crate::browser::language::{current_language, fill, say};

@@ -5,7 +5,8 @@ use crate::browser::language::{fill, say};
 use why_data::{ChainLink, Excerpt, ExcerptLine, Exhibit, LineNote, LinkState};
 use yew::prelude::*;
 
-pub(super) fn render_exhibit(exhibit: &Exhibit) -> Html {
+/// A `picture` of the machines takes the place of the chain.
+pub(super) fn render_exhibit(exhibit: &Exhibit, picture: Option<Html>) -> Html {
     let link = |ChainLink { name, state }: &ChainLink| {
         let tone = match state {
             LinkState::Works => "good",
@@ -29,7 +30,11 @@ pub(super) fn render_exhibit(exhibit: &Exhibit) -> Html {
             aria-label={say("Diagnosis")}
             data-testid="exhibit"
         >
-            <ol class="exhibit-chain">{ for exhibit.chain.iter().map(link) }</ol>
+            if let Some(picture) = picture {
+                <div class="exhibit-picture">{ picture }</div>
+            } else {
+                <ol class="exhibit-chain">{ for exhibit.chain.iter().map(link) }</ol>
+            }
             { for exhibit.excerpts.iter().map(render_excerpt) }
         </div>
     }

@@ -133,6 +133,15 @@ fn ExplanationPanes(props: &Props) -> Html {
     });
 
     let step = explanation.steps.get(at);
+    let exhibit = step.and_then(|it| it.exhibit.as_ref());
+    let picture = use_memo((exhibit.cloned(), current_language()), |(exhibit, _)| {
+        (MODULE.get()?.illustrate)(
+            &props.facts,
+            &explanation,
+            exhibit.as_ref()?,
+            &props.session.state(),
+        )
+    });
 
     html! {
         <>
@@ -163,8 +172,8 @@ fn ExplanationPanes(props: &Props) -> Html {
                     </p>
                 </div>
                 <div class="figure">
-                    if let Some(exhibit) = step.and_then(|it| it.exhibit.as_ref()) {
-                        { exhibit::render_exhibit(exhibit) }
+                    if let Some(exhibit) = exhibit {
+                        { exhibit::render_exhibit(exhibit, Option::clone(&picture)) }
                     } else if step.is_some() {
                         <StepPicture replay={ByIdentity(replay.clone())} {at} />
                     }

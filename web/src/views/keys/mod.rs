@@ -2,6 +2,7 @@
 //!
 //! Only visible rows are queried. The lab groups the keys for the tree and counts each prefix.
 
+mod history;
 mod rows;
 pub(crate) mod view;
 
@@ -167,7 +168,7 @@ impl Keyspace {
             as_tree: !self.is_sorted,
             ..KeyQueryRange::prefix(prefix, limit)
         };
-        let prefix = self.prefix.as_bytes();
+        let prefix = &draw::history::parse_prefix(&self.prefix)[..];
         if let Some(key) = &self.detail {
             // A key sorts first among the keys that have it as a prefix.
             let first = range(key, 0, 1, DETAIL_VALUE_BYTES);

@@ -1,5 +1,7 @@
 //! The membership view: voters, learners and removed members with their actions, the preview of the
-//! action that is pointed at, the steps of the present journey, and those of the latest change.
+//! action that is pointed at, the zones, the steps of the present journey, and those of the latest change.
+
+mod zones;
 
 use super::ViewContext;
 use crate::browser::language::{current_language, fill, say};
@@ -11,6 +13,7 @@ use crate::session::why_button::render_why_button;
 use crate::widgets::extras::{Extra, render_extra, render_tools, use_extras};
 use crate::widgets::player::{Button, Command, Listing, Player, Position};
 use crate::widgets::shapes::render_shapes;
+use crate::widgets::text::API_SERVER;
 use crate::widgets::{ByIdentity, render_if};
 use draw::Headline;
 use draw::members::trial::has_failed;
@@ -31,9 +34,7 @@ const FACTS_SCHEDULE: Schedule = Schedule {
             let peers = member.peers.iter().map(|it| it.id ^ u64::from(it.learner));
             peers.chain([member.status as u64, member.role as u64])
         });
-        let commands =
-            u64::from(state.branches.applied) + state.branches.log().results.len() as u64;
-        [members.fold(0, |hash: u64, it| hash.rotate_left(7) ^ it), commands]
+        [members.fold(0, |hash: u64, it| hash.rotate_left(7) ^ it), state.command_count()]
     },
     ..Schedule::EVERY_MOMENT
 };
@@ -67,7 +68,7 @@ struct ClustersProps {
 }
 
 pub(crate) fn render(
-    ViewContext { session, state, offers_explanations, is_guided }: ViewContext<'_>,
+    ViewContext { session, state, offers_explanations, is_guided, .. }: ViewContext<'_>,
 ) -> Html {
     let props = ClustersProps {
         frame: ByIdentity(state.frame.clone()),
@@ -122,7 +123,7 @@ fn Clusters(props: &ClustersProps) -> Html {
 }
 
 /// Identifies a forecast from frame to frame.
-type ForecastId = (Change, Option<u64>);
+type ForecastId = (Change, String);
 
 struct View<'a> {
     props: &'a Props,
@@ -132,6 +133,8 @@ struct View<'a> {
     player: Player,
     /// The step of the latest change, while that takes the place of the present.
     step: Option<&'a EntryStep>,
+    /// The action that the journey's bar offers, and that no card repeats.
+    next: Option<&'a Forecast>,
 }
 
 #[component]
@@ -145,7 +148,8 @@ fn MembershipView(props: &Props) -> Html {
             learners.borrow_mut().push(card.id);
         }
     }
-    let forecast = cluster.forecasts.iter().find(|it| Some((it.change, it.subject)) == *pointed);
+    let forecast =
+        cluster.forecasts.iter().find(|it| Some((it.change, it.name.clone())) == *pointed);
     // The followed entry, and the step. A newer change or input returns to the present.
     let followed = use_state_eq(|| None::<((u64, Micros), usize)>);
     let entry = cluster.entry.as_ref().filter(|_| props.offers_explanations);
@@ -156,7 +160,10 @@ fn MembershipView(props: &Props) -> Html {
         Callback::from(move |command| followed.set(position.after(command).map(|at| (place, at))));
     let player = Player::new("change", position, on_command);
     let step = position.step.and_then(|at| steps.get(at));
-    let view = View { props, pointed: forecast, point: pointed.setter(), player, step };
+    let extras = use_extras();
+    let next = cluster.journey.next_forecast().filter(|_| extras.has(Extra::Tools));
+    let next = next.map(|at| &cluster.forecasts[at]);
+    let view = View { props, pointed: forecast, point: pointed.setter(), player, step, next };
     let Headline { text, detail, is_bad } = &cluster.headline;
     let (title, detail) = step.map_or((text, detail), |it| (&it.caption.title, &it.caption.detail));
     let copies = step.map(|it| &it.picture);
@@ -174,7 +181,6 @@ fn MembershipView(props: &Props) -> Html {
     let seats = &cluster.seats;
     let (up, needed) = copies.map_or((seats.up, seats.needed), |it| (it.count, it.needed));
     let missing = needed.saturating_sub(up);
-    let extras = use_extras();
     html! {
         <div
             data-crowded={(cluster.voters.len() + cluster.learners.len() > 4).to_string()}
@@ -208,7 +214,7 @@ fn MembershipView(props: &Props) -> Html {
                         { render_missing_seats(up, needed) }
                     </h3>
                     <div class="member-cards">
-                        <>{ for voters.iter().map(voter) }</>
+                        <>{ view.render_zones(voters, &voter) }</>
                         { view.render_ghost(&[Change::Promote, Change::AddVoter, Change::Join], say("would vote")) }
                     </div>
                 </div>
@@ -231,12 +237,10 @@ fn MembershipView(props: &Props) -> Html {
                         </div>
                     }
                 </div>
+                { zones::render_control_planes(&cluster.control_planes) }
                 { render_extra(Extra::Frame, view.render_preview()) }
             </div>
             { render_tools(&[], view.render_journey()) }
-            if extras.has(Extra::SmallPrint) {
-                { render_extra(Extra::Details, render_forecasts(props)) }
-            }
         </div>
     }
 }
@@ -284,17 +288,20 @@ impl View<'_> {
     fn render_action(&self, forecast: &Forecast, text: AttrValue, testid: &'static str) -> Html {
         let point = |id: Option<ForecastId>| {
             let point = self.point.clone();
-            Callback::from(move |()| point.set(id))
+            Callback::from(move |()| point.set(id.clone()))
         };
-        let enter = point(Some((forecast.change, forecast.subject)));
+        let enter = point(Some((forecast.change, forecast.name.clone())));
         let leave = point(None);
         let session = self.props.session.clone();
         let command = self.command(forecast);
         let label = forecast.label.clone();
         let point = self.point.clone();
+        let is_template = forecast.is_template;
         let onclick = Callback::from(move |event: MouseEvent| {
             // A second click would hit the action that has taken this one's place.
-            if event.detail() <= 1 {
+            if is_template {
+                session.request(Request::InsertCommand(command.clone()));
+            } else if event.detail() <= 1 {
                 point.set(None);
                 session.request(Request::Label(label.as_str().into()));
                 session.request(Request::run(command.clone()));
@@ -325,10 +332,16 @@ impl View<'_> {
 
     fn render_card(&self, card: &Card, is_in_quorum: bool, was_promoted: bool) -> Html {
         let session = &self.props.session;
-        let actions = self.props.cluster.forecasts.iter().filter(|it| it.subject == Some(card.id));
+        let actions = self
+            .props
+            .cluster
+            .forecasts
+            .iter()
+            .filter(|it| it.subject == Some(card.id) && Some(*it) != self.next);
         let change = self.pointed_change().and_then(|it| match it.change {
             change if it.subject == Some(card.id) => Some(change),
             Change::Recover => Some(Change::Remove),
+            Change::FailZone if it.name == card.zone => Some(Change::FailZone),
             _ => None,
         });
         let (preview, afterwards) = change.map(describe_afterwards).unzip();
@@ -336,6 +349,7 @@ impl View<'_> {
             "member-card",
             is_in_quorum.then_some("in-quorum"),
             was_promoted.then_some("promoted"),
+            card.is_stacked.then_some("stacked"),
             preview
         );
         let select = session.callback(Request::Select(Some(card.name.clone())));
@@ -353,6 +367,7 @@ impl View<'_> {
                 </button>
                 <b translate="no" hidden={card.name.len() <= SHORT_NAME_BYTES}>{ &card.name }</b>
                 <span class="machine" translate="no">{ card.id_text() }</span>
+                <span class="roommate" hidden={!card.is_stacked} translate="no">{ "+ " }{ API_SERVER }</span>
                 <span
                     class={classes!("member-entry", card.entry.map(EntryCopy::class))}
                     hidden={card.entry.is_none()}
@@ -422,6 +437,9 @@ impl View<'_> {
             };
         }
         let next = cluster.journey.next_forecast().map(|at| &cluster.forecasts[at]);
+        if self.pointed.is_none() && !cluster.zones.all.is_empty() && cluster.quorum_count > 0 {
+            return zones::render_losses(cluster);
+        }
         let Some(forecast) = self.pointed.or(next) else {
             return html! {
                 <div class="member-preview" data-testid="member-preview">
@@ -489,11 +507,9 @@ impl View<'_> {
             }
             Progress::Later => html! { <li><span>{ &step.label }</span></li> },
         };
-        let others = cluster
-            .forecasts
-            .iter()
-            .enumerate()
-            .filter(|(at, it)| it.subject.is_none() && !it.is_template && Some(*at) != next);
+        let others = cluster.forecasts.iter().enumerate().filter(|(at, it)| {
+            it.subject.is_none() && !it.change.is_of_zone() && Some(*at) != next
+        });
         let is_full = cluster.journey.steps.is_empty()
             && cluster.forecasts.iter().any(|it| it.is_template)
             && cluster.forecasts.iter().all(|it| it.change != Change::Join);
@@ -532,6 +548,7 @@ impl View<'_> {
                     <>
                         { for others.map(|(_, it)| self.render_action(it, it.label.clone().into(), "cluster-action")) }
                     </>
+                    { zones::render_moves(&self.props.session, &cluster.zones) }
                 </div>
                 { self.player.render(class, &buttons.map(Button::render)) }
             </div>
@@ -562,41 +579,6 @@ fn render_seats(title: AttrValue, seats: &Seats, before: &Seats) -> Html {
                 { for others.iter().map(seat) }
             </span>
             <span>{ seats.describe(&current_language()) }<b class={level}>{ outcome }</b></span>
-        </div>
-    }
-}
-
-/// All changes side by side. These buttons only put the command into the terminal.
-fn render_forecasts(props: &Props) -> Html {
-    let row = |forecast: &Forecast| {
-        let (class, outcome) = forecast.outcome.chip(&current_language());
-        let onclick = props.session.callback(Request::InsertCommand(forecast.command.clone()));
-        html! {
-            <li key={forecast.label.clone()} data-testid="forecast">
-                <button title={forecast.command.clone()} {onclick}>{ &forecast.label }</button>
-                <span class="after-change">{ forecast.after.describe(&current_language()) }</span>
-                <span><span class={classes!("chip", class)}>{ outcome }</span></span>
-                <span class="hint">{ &forecast.reason }</span>
-            </li>
-        }
-    };
-    let note = say(match props.cluster.quorum_count {
-        0 => "Without a quorum, no member can be added or removed.",
-        _ if props.settling_s > 0 => {
-            "Wait a moment: etcd counts a change of connection only after 5 seconds."
-        }
-        _ => "These buttons type the command without running it.",
-    });
-    html! {
-        <div class="forecasts" data-figure="">
-            <p>
-                <b>{ say("What each change would do") }</b>
-                { " " }
-                <span class="hint">{ note }</span>
-            </p>
-            <ul>
-                { for props.cluster.forecasts.iter().filter(|it| !it.change.is_fault()).map(row) }
-            </ul>
         </div>
     }
 }

@@ -14,6 +14,9 @@ impl Member {
         let running = self.running.as_ref()?;
         let mut report = running.state.history(query, now);
         report.member.clone_from(&running.config.name);
+        let index = running.state.store().key_index(&query.prefix);
+        let has_key = index.is_some_and(|it| it.get(report.revision).is_ok());
+        report.holders.push((report.member.clone(), has_key));
         report.cluster_id = running.owner.cluster_id;
         let is_shown = |watcher: &WatchProgress| {
             let range = KeyRange::from_wire(&watcher.key, &watcher.range_end);

@@ -85,12 +85,10 @@ impl Lessor {
         // Renewals are not replicated, so a new leader must assume that each lease has just been
         // renewed. The extension gives clients time to find it.
         let mut expiries = Expiries::default();
+        self.restart_us = now.saturating_add(extend);
         for (id, lease) in &self.leases {
             let fresh_ttl_s = lease.restart_ttl_s();
-            expiries.set(
-                *id,
-                now.saturating_add(extend).saturating_add(seconds_to_micros(fresh_ttl_s)),
-            );
+            expiries.set(*id, self.restart_us.saturating_add(seconds_to_micros(fresh_ttl_s)));
             self.checkpoints.schedule(*id, fresh_ttl_s, now);
         }
         self.expiries = Some(expiries);

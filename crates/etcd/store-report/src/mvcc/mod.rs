@@ -1,4 +1,4 @@
-//! A member's key history, watchers and leases, as plain data for the History view.
+//! A member's key history, watchers and leases, as plain data for the Keys view.
 //!
 //! A report covers a window of revisions and a limited number of keys, so its size does not depend
 //! on the size of the store.
@@ -72,11 +72,14 @@ pub struct Report {
     pub lease_count: u64,
     /// The selected version, unless it has been compacted or never existed.
     pub selected: Option<(Vec<u8>, Version)>,
+    /// Each running member of any cluster, and whether it has the key that equals the prefix.
+    pub holders: Vec<(String, bool)>,
 }
 
 impl Report {
-    /// Adds the watchers of another member, if it belongs to the same cluster.
-    pub fn add_watchers(&mut self, other: Report) {
+    /// Adds another member's report. Its watchers count only if it belongs to the same cluster.
+    pub fn merge(&mut self, other: Report) {
+        self.holders.extend(other.holders);
         if other.cluster_id == self.cluster_id {
             self.watcher_count += other.watcher_count;
             self.watchers.extend(other.watchers);
@@ -152,6 +155,8 @@ pub struct Lease {
     pub ttl_s: i64,
     /// Only the leader knows the time left.
     pub left_s: Option<i64>,
+    /// A new leader has started its timer again, and nothing has renewed it since.
+    pub is_restarted: bool,
     /// The client that was granted it. Only `etcd-lab up` knows clients by name.
     pub holder: Option<String>,
     /// Its first keys.

@@ -1,7 +1,8 @@
 //! Explains which data a member serves: where its directory came from, and which restore is not in use.
 
 use why_data::ChainLink;
-use why_data::inspection::{Change, Mount, Restored};
+use why_data::inspection::{Change, Mount};
+use world_view::Contents;
 
 use super::files::{Line, is_within, numbered_lines, parent};
 use super::paths::blame_failure;
@@ -28,12 +29,12 @@ fn same_data(one: Program<'_>, other: Program<'_>) -> bool {
 }
 
 /// Whether its data directory is a part of its container, and so ends with it.
-fn is_unmounted(server: Program<'_>) -> bool {
+pub(super) fn is_unmounted(server: Program<'_>) -> bool {
     let place = server.run.container.as_ref().zip(server.data_dir());
     place.is_some_and(|(container, dir)| is_within(dir, &container.root))
 }
 
-fn restores<'m>(all: &'m Machines<'m>) -> impl Iterator<Item = Program<'m>> {
+pub(super) fn restores<'m>(all: &'m Machines<'m>) -> impl Iterator<Item = Program<'m>> {
     all.runs().filter(|it| it.run.restored.is_some())
 }
 
@@ -87,9 +88,8 @@ pub(crate) fn unused_restore<'m>(
     wanted: Option<Wanted<'_>>,
 ) -> Option<UnusedRestore<'m>> {
     let has_key = |restore: &Program<'_>| {
-        let keys = restore.run.restored.as_ref().and_then(|it| it.keys.as_ref());
-        keys.zip(wanted)
-            .is_none_or(|(keys, wanted)| keys.iter().any(|it| wanted.has(it.as_bytes())))
+        let contents = restore.run.restored.as_ref().zip(wanted);
+        contents.is_none_or(|(it, wanted)| it.keys.iter().any(|key| wanted.has(key)))
     };
     let all = server.machine.all;
     let restore = restores(all).filter(has_key).max_by_key(|it| {
@@ -114,7 +114,7 @@ pub(crate) fn unused_restore<'m>(
 }
 
 /// The lines of the volume that holds, or held, a static pod's data: its `mountPath` and its `path`.
-fn volume_lines<'m>(server: Program<'m>, text: &'m str) -> Option<[Line<'m>; 2]> {
+pub(super) fn volume_lines<'m>(server: Program<'m>, text: &'m str) -> Option<[Line<'m>; 2]> {
     let value = |line: &'m str, key: &str| {
         let value = line.trim_start_matches([' ', '-']).strip_prefix(key)?;
         Some(value.trim().trim_matches(['"', '\'']).trim_end_matches('/'))
@@ -398,7 +398,7 @@ pub(crate) fn explain_unlinked(server: Program<'_>) -> Option<Finding> {
 }
 
 /// A member serves a restored snapshot.
-pub(crate) fn describe_restore(server: Program<'_>) -> Option<(Finding, &Restored)> {
+pub(crate) fn describe_restore(server: Program<'_>) -> Option<(Finding, &Contents)> {
     let restore = origin(server).restore?;
     let restored = restore.run.restored.as_ref()?;
     let snapshot = code(restore.run.operands().first()?);

@@ -308,9 +308,7 @@ impl<'m> Route<'m, '_> {
         let is_secure = listener.url.is_secure == Some(true);
         let mut findings = Vec::new();
 
-        if url.is_secure.unwrap_or_else(|| self.flags.infers_tls && self.client_end().has_files())
-            != is_secure
-        {
+        if self.flags.uses_tls(client, url) != is_secure {
             let values: Values<'_> = &[&url.authority(), &server.label()];
             let text = if is_secure {
                 fill("{1} requires TLS at {0}, but the client did not use it", values)
@@ -412,6 +410,6 @@ impl<'m> Route<'m, '_> {
 }
 
 /// Whether a run of a server had a listener at `target`.
-fn listened_at(server: Program<'_>, target: Target<'_>) -> bool {
+pub(super) fn listened_at(server: Program<'_>, target: Target<'_>) -> bool {
     listeners(server).iter().any(|it| target.is_heard_by(server.machine, &it.url))
 }

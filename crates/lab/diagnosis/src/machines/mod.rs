@@ -6,6 +6,7 @@
 //! then says which input broke the link.
 
 pub(crate) mod clients;
+mod connections;
 mod corrections;
 pub(crate) mod data;
 pub(crate) mod encryption;
@@ -29,6 +30,7 @@ pub(crate) mod routes;
 pub(crate) mod services;
 mod settings;
 mod starts;
+mod stores;
 pub(crate) mod tls;
 mod trial;
 
@@ -42,9 +44,11 @@ use timeline::facts::{
 };
 use world_view::kubernetes::storage::{KeyEvent, Lookup};
 
+pub use connections::survey_connections;
 pub(crate) use finding::{Finding, Fix};
 pub(crate) use program::{API_SERVER, ETCD, KUBELET, Program};
 pub(crate) use repair::Plan;
+pub use stores::survey_stores;
 pub use trial::judge_repair;
 
 use why_data::inspection::{Author, Execution, Inspection, ShellLine};

@@ -9,6 +9,8 @@ use why_data::inspection::{
     UnitResult,
 };
 
+use why_data::survey;
+
 use super::files::{Edit, Line, absolute, is_within, numbered_lines};
 use super::{Finding, Machine};
 use crate::{LineNote, code, fill, mentions, texts};
@@ -388,6 +390,20 @@ impl<'m> Program<'m> {
     /// Where a setting was written when it ran.
     pub(super) fn spot(self, name: &str) -> Option<Spot<'m>> {
         self.find(name, &|path| self.read_us(path))
+    }
+
+    /// A setting that it ran with, for a view.
+    pub(super) fn survey(self, name: &str) -> survey::Setting {
+        let spot = self.spot(name);
+        let present = self.find(name, &|_| Micros::MAX).map(|it| it.value);
+        survey::Setting {
+            name: flag(name),
+            value: self.intended_value(name).into(),
+            pending: present
+                .filter(|it| Some(*it) != spot.as_ref().map(|it| it.value))
+                .map(Into::into),
+            line: spot.map(|it| (it.path, it.line.number)),
+        }
     }
 
     /// The change that gave a setting its value, or removed it.

@@ -45,6 +45,13 @@ pub(crate) const KUBECTL_FLAGS: ClientFlags = ClientFlags {
     infers_tls: true,
 };
 
+impl ClientFlags {
+    pub(super) fn uses_tls(&self, client: Program<'_>, url: Url<'_>) -> bool {
+        let has_files = || tls::End { program: client, flags: &self.tls }.has_files();
+        url.is_secure.unwrap_or_else(|| self.infers_tls && has_files())
+    }
+}
+
 /// The v2 commands have other names for the same settings, and three for the endpoints.
 pub(crate) fn etcdctl_flags(client: Program<'_>, uses_v2: bool) -> ClientFlags {
     if !uses_v2 {
@@ -170,7 +177,7 @@ impl<'m> Target<'m> {
     }
 
     /// The member at this port that the lab runs itself, without a process.
-    fn own_member(&self) -> Option<MemberIndex> {
+    pub(super) fn own_member(&self) -> Option<MemberIndex> {
         let all = self.machine.all;
         let is_here = |at: &MemberIndex| {
             (all.known(*at).machine, all.known(*at).client_port) == (self.machine.index, self.port)

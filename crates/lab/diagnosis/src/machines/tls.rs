@@ -4,6 +4,7 @@
 //! but each one that it reports would fail Go's verification too.
 
 use why_data::inspection::{Certificate, File};
+use why_data::survey::{CertificateFault, Rejection, RouteEnd};
 
 use super::files::{Version, file_name, parent};
 use super::program::flag;
@@ -76,6 +77,17 @@ fn has_host(it: &Certificate, host: &str) -> bool {
 impl<'m> End<'m> {
     pub(super) fn has_files(self) -> bool {
         [self.flags.ca, self.flags.cert].iter().any(|it| !self.program.value(it).is_empty())
+    }
+
+    /// Whether this client checks the server's certificate.
+    fn verifies(self) -> bool {
+        let skips = ["insecure", "insecure-skip-tls-verify", "peer-auto-tls"];
+        skips.iter().all(|it| self.program.value(it) != "true")
+    }
+
+    /// The API server lets a client without a certificate try other credentials.
+    pub(super) fn demands_certificate(self) -> bool {
+        self.loaded_ca().is_some() && self.program.name != API_SERVER
     }
 
     /// A CA is read once, at the start.
@@ -206,22 +218,19 @@ pub(super) fn explain_handshake(
     host: &str,
     rename: &dyn Fn(&str) -> Option<Fix>,
 ) -> Vec<Finding> {
-    let skips = ["insecure", "insecure-skip-tls-verify", "peer-auto-tls"]
-        .iter()
-        .any(|it| client.program.value(it) == "true");
     let mut findings = Vec::new();
-    if let Some(chain) = server.program.file(server.flags.cert).filter(|_| !skips) {
+    if let Some(chain) = server.program.file(server.flags.cert).filter(|_| client.verifies()) {
         findings.extend(explain_certificate(server, client, chain, true));
         findings.extend(explain_host(server, chain, host, rename));
     }
 
-    // The API server lets a client without a certificate try other credentials.
-    let asks = server.loaded_ca().is_some() && server.program.name != API_SERVER;
     match client.program.file(client.flags.cert) {
         Some(chain) if server.loaded_ca().is_some() => {
             findings.extend(explain_certificate(client, server, chain, false))
         }
-        None if asks && client.program.value(client.flags.cert).is_empty() => {
+        None if server.demands_certificate()
+            && client.program.value(client.flags.cert).is_empty() =>
+        {
             let [cert, key] = [client.flags.cert, client.flags.key].map(flag);
             let text = fill(
                 "{0} requires a client certificate, and {1} has neither `{2}` nor `{3}`",
@@ -253,12 +262,38 @@ pub(crate) fn explain_gateway(server: Program<'_>) -> Option<Finding> {
     Some(Finding { notes: vec![note], fix: None, ..finding })
 }
 
+fn find_fault(chain: &File, judge: End<'_>, is_server: bool) -> Option<CertificateFault> {
+    let it = leaf(chain)?;
+    if !is_valid_on(judge.program.machine, it) {
+        Some(CertificateFault::Dates)
+    } else if !judge.loaded_ca().is_some_and(|cas| trusts(cas, chain)) {
+        Some(CertificateFault::Untrusted(judge.program.value(judge.flags.ca).into()))
+    } else {
+        let is_fit = if is_server { it.is_for_servers } else { it.is_for_clients };
+        (!is_fit).then_some(CertificateFault::Usage)
+    }
+}
+
 fn is_accepted(chain: &File, judge: End<'_>, is_server: bool) -> bool {
-    let is_fit = |it: &Certificate| {
-        is_valid_on(judge.program.machine, it)
-            && if is_server { it.is_for_servers } else { it.is_for_clients }
+    leaf(chain).is_some() && find_fault(chain, judge, is_server).is_none()
+}
+
+/// The first check at which a handshake fails. The client checks first.
+pub(super) fn end_handshake(client: End<'_>, server: End<'_>, host: &str) -> Option<RouteEnd> {
+    let check = |owner: End<'_>, judge, is_by_client: bool| {
+        let chain = owner.program.file(owner.flags.cert)?;
+        let lacks_host = is_by_client && !has_host(leaf(chain)?, host);
+        let fault = find_fault(chain, judge, is_by_client)
+            .or(lacks_host.then(|| CertificateFault::Host(host.into())))?;
+        let certificate = owner.program.value(owner.flags.cert).into();
+        Some(RouteEnd::Rejected(Rejection { is_by_client, certificate, fault }))
     };
-    leaf(chain).is_some_and(is_fit) && judge.loaded_ca().is_some_and(|cas| trusts(cas, chain))
+    check(server, client, true).filter(|_| client.verifies()).or_else(|| {
+        let lacks_certificate = client.program.value(client.flags.cert).is_empty();
+        let end =
+            lacks_certificate.then_some(RouteEnd::NoCertificate).or(check(client, server, false));
+        end.filter(|_| server.demands_certificate())
+    })
 }
 
 /// Why `judge` rejects the certificate that `owner` presents.

@@ -2,22 +2,18 @@
 
 mod settings;
 
-use std::collections::BTreeSet;
-
-use bytes::Bytes;
 use machine::Machine;
 use pki::{PrivateKey, PublicKey};
 use posix::{Files, Kernel, Kind, Process, Time, Walk, path};
 use primitives::fnv1a_64;
 use prost::Message;
-use why_data::inspection::{
-    Certificate, Change, DataDir, Execution, File, Inspection, Principal, Restored,
-};
+use why_data::inspection::{Certificate, Change, DataDir, Execution, File, Inspection, Principal};
 
-use crate::observer::{FileCopy, Observer, is_watched};
+use world_view::Contents;
+
+use crate::observer::{FileCopy, Observer, is_bolt, is_watched};
 
 const FILES_MAX: usize = 3000;
-const RESTORED_KEYS_MAX: usize = 4000;
 /// Of the programs that every machine has, only etcd's own are listed.
 const PROGRAM_DIRS: [&str; 2] = ["/usr/bin/", "/usr/sbin/"];
 /// The fields in which a kubeconfig embeds certificates.
@@ -72,6 +68,12 @@ fn list_files(view: &Machine) -> Vec<File> {
             let mut file =
                 describe_file(view, &name, &FileCopy::new(&view.node(&path).unwrap_or(node)));
             file.data = file.is_dir.then(|| hash_data(view, &path)).flatten();
+            if file.data.is_some() {
+                file.contents = read_contents(view, &path::join(&path, cluster::DATABASE));
+                file.cluster_id = read_cluster_id(view, &path);
+            } else if !name.contains("/member/snap/") {
+                file.contents = read_contents(view, &path);
+            }
             files.push(file);
         }
     }
@@ -145,9 +147,26 @@ fn hash_data(files: &dyn Files, dir: &[u8]) -> Option<u64> {
         Ok(Kind::File(file)) => fnv1a_64(&file.borrow().bytes),
         _ => 0,
     };
+    Some(hash(&first_log_file(files, dir)?) ^ hash(&path::join(dir, cluster::DATABASE)))
+}
+
+fn first_log_file(files: &dyn Files, dir: &[u8]) -> Option<posix::ByteString> {
     let wal_dir = path::join(dir, "member/wal");
     let first = files.list(&wal_dir).ok()?.into_iter().find(|name| name.ends_with(b".wal"))?;
-    Some(hash(&path::join(&wal_dir, first)) ^ hash(&path::join(dir, cluster::DATABASE)))
+    Some(path::join(&wal_dir, first))
+}
+
+fn read_cluster_id(files: &dyn Files, dir: &[u8]) -> Option<u64> {
+    let Kind::File(log) = files.kind(&first_log_file(files, dir)?).ok()? else { return None };
+    let metadata = wal::read_metadata(&log.borrow().bytes)?;
+    Some(proto::etcdserverpb::Metadata::decode(metadata).ok()?.cluster_id)
+}
+
+/// `None` unless the file is a database of etcd.
+fn read_contents(files: &dyn Files, path: &[u8]) -> Option<Contents> {
+    let Kind::File(file) = files.kind(path).ok()? else { return None };
+    let bytes = &file.borrow().bytes;
+    is_bolt(bytes).then(|| cluster::read_contents(bytes.clone().into()))?
 }
 
 fn describe_data_dir(kernel: &dyn Kernel, dir: &[u8]) -> DataDir {
@@ -161,42 +180,22 @@ pub(crate) fn data_dir(process: &Process, dir: &str) -> DataDir {
     describe_data_dir(&*process.kernel, &process.absolute_path(dir))
 }
 
-/// Adds to a successful `snapshot restore` what it has written, and where.
-pub(crate) fn add_restore(kernel: &dyn Kernel, execution: &mut Execution) {
+/// Adds to a successful `snapshot save` or `snapshot restore` what it has written.
+pub(crate) fn add_snapshot(kernel: &dyn Kernel, execution: &mut Execution) {
     let Some(invocation) = &execution.invocation else { return };
     let absolute = |name: &str| kernel.absolute(execution.cwd.as_bytes(), name.as_bytes());
+    let read = |name: &String| read_contents(kernel.as_process(0).files(), &absolute(name));
+    let snapshot = invocation.operands.first().and_then(read);
+    if invocation.verb == "snapshot save" {
+        execution.saved = snapshot.map(|it| it.hash);
+        return;
+    }
+
     let dir = match [invocation.setting("data-dir"), invocation.setting("name")] {
         ["", ""] => "default.etcd".into(),
         ["", name] => format!("{name}.etcd"),
         [dir, _] => dir.into(),
     };
-    let snapshot = invocation
-        .operands
-        .first()
-        .and_then(|name| kernel.as_process(0).read(&absolute(name)).ok());
-    execution.restored = snapshot.and_then(|bytes| read_snapshot(bytes.into()));
+    execution.restored = snapshot;
     execution.data_dir = Some(describe_data_dir(kernel, &absolute(&dir)));
-}
-
-/// Replays the bucket `key`, whose keys are revisions. A deletion has one byte more.
-fn read_snapshot(snapshot: Bytes) -> Option<Restored> {
-    let db = bolt::Db::open(snapshot).ok()?;
-    let bucket = db.bucket(b"key").ok()??;
-    let mut keys = BTreeSet::new();
-    let mut revision = 1;
-    for pair in db.pairs(&bucket).ok()? {
-        let (id, value) = pair.ok()?;
-        revision = i64::from_be_bytes(*id.first_chunk()?);
-        let key =
-            String::from_utf8_lossy(&proto::mvccpb::KeyValue::decode(value).ok()?.key).into_owned();
-        if id.ends_with(b"t") && id.len() % 2 == 0 {
-            keys.remove(&key)
-        } else {
-            keys.insert(key)
-        };
-    }
-    Some(Restored {
-        revision,
-        keys: (keys.len() <= RESTORED_KEYS_MAX).then(|| Vec::from_iter(keys)),
-    })
 }

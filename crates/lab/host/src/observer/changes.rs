@@ -42,9 +42,7 @@ impl FileCopy {
             Kind::File(file) if node.size() <= FILE_BYTES_MAX => file.borrow().bytes.clone(),
             _ => Vec::new(),
         };
-        let is_database = |bytes: &[u8]| {
-            bytes.get(16..20) == Some(&BOLT_MAGIC) && bytes.len().is_multiple_of(512)
-        };
+        let is_database = |bytes: &[u8]| is_bolt(bytes) && bytes.len().is_multiple_of(512);
         FileCopy {
             is_bare_database: matches!(&node.kind, Kind::File(it) if is_database(&it.borrow().bytes)),
             is_dir: matches!(node.kind, Kind::Directory),
@@ -53,6 +51,10 @@ impl FileCopy {
             bytes,
         }
     }
+}
+
+pub(crate) fn is_bolt(bytes: &[u8]) -> bool {
+    bytes.get(16..20) == Some(&BOLT_MAGIC)
 }
 
 /// Whether a diagnosis can be about this path. The others hold the system's own state.

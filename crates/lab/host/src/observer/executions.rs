@@ -164,8 +164,8 @@ impl Executions {
             execution.error_text = String::from_utf8_lossy(&proc.errors.take().text).into();
             execution.code = Some(1);
             execution.ended_us = Some(execution.began_us);
-        } else if code.is_some() && verb == Some("snapshot restore") {
-            crate::inspect::add_restore(kernel, execution);
+        } else if code.is_some() && matches!(verb, Some("snapshot restore" | "snapshot save")) {
+            crate::inspect::add_snapshot(kernel, execution);
         }
 
         let execution = &all[at];

@@ -18,7 +18,7 @@ use machine::{FileEvent, FileHook, Machine, Writer};
 use posix::{FailureKind, Files, Kernel, Note, NoteHook, Proc, Process, ProcessGroup};
 use why_data::inspection::{Assignment, Author, ShellLine, Variable};
 
-pub(crate) use changes::{FileCopy, is_watched};
+pub(crate) use changes::{FileCopy, is_bolt, is_watched};
 
 const LINES_MAX: usize = 64;
 const REPORTS_MAX: usize = 8;

@@ -1,6 +1,8 @@
 //! Reduces a client's requests and their answers to what an explanation needs.
 
-use host_query::{Answer, Comparison, ComparisonTarget, ErrorKind, RangeNeeds, Request};
+use host_query::{
+    Answer, Comparison, ComparisonTarget, ErrorKind, Operation, OperationKind, RangeNeeds, Request,
+};
 use prost::Message;
 use proto::etcdserverpb::compare::{CompareResult, TargetUnion};
 use proto::etcdserverpb::watch_request::RequestUnion;
@@ -71,6 +73,9 @@ pub(super) fn parse_request(method: &str, bytes: &[u8]) -> Option<Request> {
             Request::Txn {
                 comparisons: compare.iter().take(COMPARISONS_MAX).map(parse_comparison).collect(),
                 can_write: !success.iter().chain(&failure).all(is_read),
+                branches: [success, failure].map(|it| {
+                    it.iter().take(COMPARISONS_MAX).filter_map(parse_operation).collect()
+                }),
             }
         }
         kv::COMPACT => {
@@ -113,6 +118,17 @@ pub(super) fn parse_request(method: &str, bytes: &[u8]) -> Option<Request> {
         _ if method.starts_with("/etcdserverpb.Auth/") => Request::OtherWrite,
         _ => Request::Other,
     })
+}
+
+fn parse_operation(operation: &pb::RequestOp) -> Option<Operation> {
+    let (kind, key, value): (_, &[u8], &[u8]) = match operation.request.as_ref()? {
+        request_op::Request::RequestRange(it) => (OperationKind::Get, &it.key, &[]),
+        request_op::Request::RequestPut(it) => (OperationKind::Put, &it.key, &it.value),
+        request_op::Request::RequestDeleteRange(it) => (OperationKind::Delete, &it.key, &[]),
+        request_op::Request::RequestTxn(_) => (OperationKind::Txn, &[], &[]),
+    };
+    let value = value[..value.len().min(VALUE_BYTES_MAX)].to_vec();
+    Some(Operation { kind, key: short_key(key), value })
 }
 
 fn parse_comparison(compare: &Compare) -> Comparison {

@@ -84,6 +84,8 @@ pub enum View {
     Keys,
     History,
     Inside,
+    Connections,
+    Data,
     Metrics,
     Kubernetes,
     Squares,
@@ -92,7 +94,7 @@ pub enum View {
 }
 
 impl View {
-    pub const ALL: [View; 11] = [
+    pub const ALL: [View; 13] = [
         View::Kubernetes,
         View::Squares,
         View::Registry,
@@ -103,6 +105,8 @@ impl View {
         View::Keys,
         View::History,
         View::Inside,
+        View::Connections,
+        View::Data,
         View::Metrics,
     ];
 
@@ -115,6 +119,8 @@ impl View {
             View::Keys => "keys",
             View::History => "history",
             View::Inside => "inside",
+            View::Connections => "connections",
+            View::Data => "data",
             View::Metrics => "metrics",
             View::Kubernetes => "console",
             View::Squares => "registry squares",

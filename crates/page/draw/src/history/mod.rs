@@ -1,4 +1,4 @@
-//! The History view: keys against revisions.
+//! The revisions of the Keys view: keys against revisions.
 //!
 //! Each revision is a column and each key a row, so a cell shows what `etcdctl get --rev` returns.
 //! A version is a bar from its mod revision to the key's next change. Revisions that changed
@@ -7,12 +7,15 @@
 mod axis;
 mod keys;
 mod text;
+mod transaction;
 mod watchers;
 
 pub use text::{
-    LeaseText, VersionDetails, describe_version, footnotes, get_command, lease_text, parse_prefix,
-    range_text, store_summary,
+    LeaseText, VersionDetails, describe_version, footnotes, get_command, headline, is_pointed_at,
+    lease_text, parse_prefix, range_text,
 };
+
+pub use transaction::{ComparisonRow, Transaction};
 
 use store_report::mvcc::{REVISIONS_MAX, Report};
 

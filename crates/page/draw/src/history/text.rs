@@ -1,4 +1,4 @@
-//! The History view's text: names, the summary, leases, and the details of a version.
+//! The text of the revisions: names, the headline, leases, and the details of a version.
 
 use store_report::mvcc::{KEYS_MAX, Lease, Report, Version, Watcher};
 
@@ -7,6 +7,9 @@ use crate::byte_text::{display_bytes, display_key, truncate_line};
 use crate::measure::Style;
 use crate::wording;
 use primitives::{Language, plural, texts};
+
+/// The end of etcd's `ErrCompacted`.
+const COMPACTED_ERROR: &str = "required revision has been compacted";
 
 /// The bytes of a typed prefix. `\xff` stands for one byte, as in the names of binary keys.
 pub fn parse_prefix(typed: &str) -> Vec<u8> {
@@ -70,8 +73,32 @@ pub fn range_text(watcher: &Watcher, language: &Language) -> String {
     }
 }
 
-/// One line about the store.
-pub fn store_summary(report: &Report, language: &Language) -> String {
+/// Whether a client's last call is one that only the Keys view shows.
+pub fn is_pointed_at(frame: &world_view::Frame) -> bool {
+    let mut calls = frame.hosts.iter().flat_map(|it| &it.last_call);
+    calls.any(|it| {
+        ["Watch", "Compact", "Txn"].contains(&&*it.method)
+            || it.method.starts_with("Lease")
+            || it.reason.ends_with(COMPACTED_ERROR)
+    })
+}
+
+/// The restart of leases, or else the state of the store.
+pub fn headline(report: &Report, language: &Language) -> String {
+    match report.leases.iter().filter(|it| it.is_restarted).count() as u64 {
+        0 => store_summary(report, language),
+        count => language.fill(
+            plural(
+                count,
+                "The new leader, {0}, has restarted the lease",
+                "The new leader, {0}, has restarted the leases",
+            ),
+            &[&report.member],
+        ),
+    }
+}
+
+fn store_summary(report: &Report, language: &Language) -> String {
     let count = |n: u64, one, other| language.fill(plural(n, one, other), &[&n]);
     let keys =
         language.fill(plural(report.live_count, "{0} key", "{0} keys"), &[&report.live_count]);

@@ -48,7 +48,7 @@ pub fn etcdctl_for(
 ) -> Option<String> {
     let member = frame.members.iter().find(|it| it.name == name)?;
     let clusters = crate::clusters(frame);
-    let cluster = clusters.iter().find(|it| it.member(member.id).is_some())?;
+    let cluster = clusters.iter().find(|it| it.has(member))?;
     let report = &Default::default();
     let facts = &Default::default();
     let context = Context {
@@ -118,7 +118,7 @@ impl Context<'_> {
             let is_listed =
                 |it: &MemberView| self.cluster.peers.iter().any(|peer| peer.id == it.id);
             let is_own = |it: &MemberView| {
-                is_listed(it) || (it.status == Status::Running && it.cluster_id != self.cluster.id)
+                is_listed(it) || (it.status == Status::Running && !self.cluster.has(it))
             };
             let address = format!("/{}:", host.address);
             self.frame.members.iter().any(|it| it.machine == host.name && is_own(it))

@@ -268,6 +268,8 @@ impl<'a> Context<'a> {
         let name = self.name_then(id, logged.state);
         let centre = Point { x: DISC_SIZE / 2.0, y: DISC_SIZE / 2.0 };
         Card {
+            zone: String::new(),
+            is_stacked: false,
             disc: draw_portrait(&name, look, centre, self.language),
             name,
             id,

@@ -51,6 +51,8 @@ pub enum Change {
     Stop,
     Destroy,
     Wipe,
+    FailZone,
+    CutZone,
     Remove,
 }
 
@@ -70,6 +72,8 @@ impl Change {
             Change::Stop => ["Stop", "Stop {0}"],
             Change::Destroy => ["Destroy", "Destroy the machine {0}"],
             Change::Wipe => ["Wipe", "Delete the data of {0}"],
+            Change::FailZone => ["Fail zone", "Fail zone {0}"],
+            Change::CutZone => ["Cut off", "Cut off zone {0}"],
             Change::Remove => ["Remove", "Remove {0}"],
         })
     }
@@ -77,6 +81,12 @@ impl Change {
     /// Whether it simulates a failure, rather than being an operator's action.
     pub fn is_fault(self) -> bool {
         matches!(self, Change::Kill | Change::Stop | Change::Destroy | Change::Wipe)
+            || self.is_of_zone()
+    }
+
+    /// Whether the forecast's `name` is that of a zone.
+    pub fn is_of_zone(self) -> bool {
+        matches!(self, Change::FailZone | Change::CutZone)
     }
 }
 
@@ -189,6 +199,9 @@ impl Context<'_> {
         all.extend(self.heal());
         all.extend(self.recover());
         all.extend(peers.iter().filter_map(|peer| self.fail(peer)));
+        all.extend(
+            crate::quorum::zone_losses(self.cluster).iter().filter_map(|it| self.fail_zone(it.0)),
+        );
         // Without a quorum no change can be committed.
         let Some(leader) = self.cluster.leader_with_quorum() else { return all };
         let removals = |is_connected: bool| {
@@ -264,9 +277,15 @@ impl Context<'_> {
         self.checked(forecast, Err(("user name is empty", reason)))
     }
 
-    /// On machines a firewall may be the cause, which `lab heal` leaves as it is.
+    /// A firewall may be the cause too, which `lab heal` leaves as it is.
     fn heal(&self) -> Option<Forecast> {
-        let is_cut = self.site() == Site::Playground && self.frame.links.iter().any(|it| it.cut);
+        let has = |is: fn(&FaultKind) -> bool| {
+            self.facts.faults.iter().any(|it| it.repair.is_none() && is(&it.kind))
+        };
+        let is_partition = self.site() == Site::Playground
+            || has(|it| matches!(it, FaultKind::Partition { .. }))
+                && !has(|it| matches!(it, FaultKind::Firewall { .. }));
+        let is_cut = is_partition && self.frame.links.iter().any(|it| it.cut);
         let reason = texts("All members reach each other again.");
         let heal = |frame: &mut Frame| frame.links.iter_mut().for_each(|link| link.cut = false);
         is_cut.then(|| self.forecast(Change::Heal, None, "lab heal".into(), reason, heal))
@@ -300,6 +319,9 @@ impl Context<'_> {
         let reason = texts(match change {
             Change::Wipe => "It stays in the member list, but can only be replaced.",
             _ if peer.learner => "A learner does not vote, so the quorum stays the same.",
+            Change::Destroy if self.card(peer).is_stacked => {
+                "Its API server and its member are lost together. The member still counts for the quorum."
+            }
             Change::Destroy => {
                 "An empty machine takes its name. Its member still counts for the quorum."
             }
@@ -414,13 +436,13 @@ impl Context<'_> {
     fn change_peers(&self, frame: &mut Frame, change: impl FnOnce(&mut Vec<PeerView>)) {
         let mut peers = self.cluster.peers.to_vec();
         change(&mut peers);
-        let own = frame.members.iter_mut().filter(|member| member.cluster_id == self.cluster.id);
+        let own = frame.members.iter_mut().filter(|member| self.cluster.has(member));
         own.for_each(|member| member.peers.clone_from(&peers));
     }
 
     fn set_status(&self, frame: &mut Frame, peer: &PeerView, status: Status) {
         let cluster_id = self.cluster.id;
-        match frame.members.iter_mut().find(|it| it.id == peer.id) {
+        match frame.members.iter_mut().find(|it| it.id == peer.id && self.cluster.has(it)) {
             Some(member) => (member.status, member.role) = (status, Role::Follower),
             None => frame.members.push(MemberView {
                 id: peer.id,
@@ -431,7 +453,7 @@ impl Context<'_> {
         }
     }
 
-    fn forecast(
+    pub(super) fn forecast(
         &self,
         change: Change,
         subject: Option<&PeerView>,
@@ -458,8 +480,8 @@ impl Context<'_> {
         }
 
         let clusters = clusters(&frame);
-        let after =
-            self.seats(clusters.iter().find(|it| it.id == self.cluster.id).unwrap_or(self.cluster));
+        let own = clusters.iter().filter(|it| it.members.iter().any(|it| self.cluster.has(it)));
+        let after = self.seats(own.max_by_key(|it| it.is_running()).unwrap_or(self.cluster));
         let name = subject.map(|peer| self.name(peer)).unwrap_or_default();
         Forecast {
             change,

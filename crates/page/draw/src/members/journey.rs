@@ -139,7 +139,8 @@ impl Context<'_> {
                 } else {
                     tolerance
                 };
-                (language.fill(text, &[&voters, &seats.needed]), detail)
+                self.describe_zones(seats)
+                    .unwrap_or((language.fill(text, &[&voters, &seats.needed]), detail))
             }
         };
         Headline { text, detail, is_bad: seats.up < seats.needed }

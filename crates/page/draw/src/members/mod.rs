@@ -6,6 +6,7 @@ mod entry;
 mod forecasts;
 mod journey;
 pub mod trial;
+mod zones;
 
 use primitives::{Language, Micros, Status, texts};
 use timeline::facts::Facts;
@@ -20,6 +21,7 @@ pub use commands::{etcdctl_for, exports_endpoints, has_etcd_service};
 pub use entry::{ChangeEntry, EntryCopy, EntryStep};
 pub use forecasts::{Change, Forecast, Outcome, Seat, Seats};
 pub use journey::{Journey, JourneyStep, Progress};
+pub use zones::{Zone, Zones, spread_command};
 
 /// The width and height of a card's disc.
 pub const DISC_SIZE: f64 = 76.0;
@@ -39,6 +41,9 @@ pub struct Membership {
     pub removed: Vec<String>,
     pub forecasts: Vec<Forecast>,
     pub journey: Journey,
+    pub zones: Zones,
+    /// The machines whose API servers use it from outside.
+    pub control_planes: Vec<String>,
     /// The latest change, if the facts have one.
     pub entry: Option<ChangeEntry>,
 }
@@ -53,6 +58,10 @@ pub struct Card {
     /// Its part of the leader's log.
     pub log_percent: u64,
     pub is_failing: bool,
+    /// Empty for none.
+    pub zone: String,
+    /// Its machine also runs an API server.
+    pub is_stacked: bool,
     /// At a step of a change, this takes the place of its log.
     pub entry: Option<EntryCopy>,
 }
@@ -140,6 +149,8 @@ impl Context<'_> {
                 .collect(),
             journey: self.journey(&seats, &forecasts),
             entry: self.change_entry(),
+            zones: self.zones(&seats),
+            control_planes: self.separate_control_planes(),
             seats,
             forecasts,
         }
@@ -196,6 +207,10 @@ impl Context<'_> {
             note: self.language.fill(note, &[&has, &longest]),
             log_percent: if is_behind || has == 0 { 100 * has / longest.max(1) } else { 100 },
             is_failing: !self.is_connected(peer),
+            zone: member.map(|it| it.zone.clone()).unwrap_or_default(),
+            is_stacked: self.frame.hosts.iter().any(|host| {
+                zones::has_api_server(host) && member.is_some_and(|it| it.machine == host.name)
+            }),
             entry: None,
         }
     }

@@ -38,8 +38,12 @@ use clients::{BoundaryEvent, ClientChecker};
 #[derive(Default)]
 pub(crate) struct ShadowMember {
     pub(crate) name: String,
-    /// Its cluster id at its last start, or 0 before the first.
+    /// Its cluster id at its last start, or 0 before the first. It differs from etcd's by `offshoot`.
     cluster_id: u64,
+    /// Not 0 in a cluster that has the id of another one, as after two restores with the same flags.
+    offshoot: u64,
+    /// Its member list has only itself.
+    is_alone: bool,
     is_running: bool,
     /// Its files were changed externally since it last ran.
     externally_modified: bool,
@@ -255,10 +259,18 @@ impl Checkers {
     /// cluster id, derived from the members' addresses, may stay the same. While any member still
     /// runs, the old history continues and any conflict with it is a violation.
     fn record_start(&mut self, member: MemberIndex, cluster_id: u64) {
+        let expects_it = |it: &&ShadowMember| {
+            it.is_running && !it.is_alone && it.cluster_id ^ it.offshoot == cluster_id
+        };
+        let joined = self.members.iter().find(expects_it).map_or(0, |it| it.offshoot);
         let shadow = &mut self.members[member];
+        let by_hand = std::mem::take(&mut shadow.externally_modified);
+        if by_hand || shadow.cluster_id == 0 {
+            shadow.offshoot = joined;
+        }
+        let cluster_id = cluster_id ^ shadow.offshoot;
         shadow.cluster_id = cluster_id;
         shadow.is_running = true;
-        let by_hand = std::mem::take(&mut shadow.externally_modified);
         let goes_on = MemberIndex::all()
             .zip(&self.members)
             .any(|(at, other)| at != member && other.is_running && other.cluster_id == cluster_id);
@@ -268,6 +280,22 @@ impl Checkers {
         if by_hand && !goes_on && !is_simulation {
             self.clusters.remove(&cluster_id);
         }
+    }
+
+    /// Two running members that each list only themselves are two clusters, even with equal ids.
+    fn record_member_count(&mut self, member: MemberIndex, count: usize) {
+        self.members[member].is_alone = count == 1;
+        let cluster_id = self.members[member].cluster_id;
+        let is_twin =
+            |it: &&ShadowMember| it.is_running && it.is_alone && it.cluster_id == cluster_id;
+        if count > 1 || self.members.iter().filter(is_twin).count() < 2 {
+            return;
+        }
+
+        let shadow = &mut self.members[member];
+        let offshoot = u64::from(member.0) + 1;
+        shadow.cluster_id ^= std::mem::replace(&mut shadow.offshoot, offshoot) ^ offshoot;
+        self.clusters.remove(&shadow.cluster_id);
     }
 
     /// A member crashed on its own. This is a violation only in a simulated run, since users may
@@ -284,6 +312,10 @@ impl Checkers {
     fn check_trace(&mut self, member: MemberIndex, trace: &Trace) {
         if let Trace::Started { cluster_id, .. } = trace {
             self.record_start(member, *cluster_id);
+        } else if let Trace::Membership { members, .. } = trace
+            && self.client_checker.is_none()
+        {
+            self.record_member_count(member, members.len());
         }
 
         // The shadow follows the member's log, so the checkers never look inside a member.

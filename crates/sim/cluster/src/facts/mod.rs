@@ -140,6 +140,9 @@ impl World {
         inspections: Vec<Vec<u8>>,
     ) -> Vec<u8> {
         let mut facts = self.recorder.facts_since(since_us, time);
+        if !inspections.is_empty() {
+            facts.closed_databases = self.closed_databases();
+        }
         facts.inspections = inspections;
         facts.now = self.cluster_state(time);
         facts.data_dirs = self.data_dir_reports();
@@ -150,6 +153,7 @@ impl World {
                 is_before_3_6: slot.config.profile < proto::Profile::V3_6,
                 serves_v2: slot.config.enable_v2,
                 keys: slot.notes.keys,
+                revision: slot.revision,
                 quota_bytes: slot.config.quota_bytes().unwrap_or(u64::MAX),
                 has_lost_machine: slot.exit_reason == world_view::MACHINE_LOST_REASON,
                 tick_us: slot.tick_us(),

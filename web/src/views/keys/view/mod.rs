@@ -4,14 +4,14 @@
 pub(crate) mod row;
 mod v2_tree;
 
+use super::history::{self, Revisions};
 use super::{KeyResults, KeysEvent, Keyspace, Kind, Row, Viewport, store_version};
 use crate::browser::dom::{element_by_testid, field_value};
 use crate::browser::language::{fill, fill_plural, say};
-use crate::session::handle::{Request, SessionHandle};
+use crate::session::handle::SessionHandle;
 use crate::session::poll::{Schedule, use_report};
 use crate::session::why_button::render_why_button;
-use crate::views::ViewContext;
-use crate::widgets::button::button;
+use crate::views::{KeyParts, ViewContext};
 use crate::widgets::extras::render_tools;
 use crate::widgets::size::use_size;
 use crate::widgets::text::render_code_spans;
@@ -21,6 +21,7 @@ use row::{render_detail, render_header, render_row};
 use std::cell::RefCell;
 use std::rc::Rc;
 use store_report::KeyQuery;
+use store_report::mvcc::{Lease, Query};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use why_data::Question;
@@ -45,9 +46,10 @@ struct Props {
     lesson_prefix: Option<ByIdentity<String>>,
     /// The session's options switch API v2 on.
     serves_v2: bool,
+    parts: KeyParts,
 }
 
-pub(crate) fn render(ViewContext { session, state, .. }: ViewContext<'_>) -> Html {
+pub(crate) fn render(ViewContext { session, state, key_parts, .. }: ViewContext<'_>) -> Html {
     let lesson_prefix = state.subjects.key_prefix.clone();
     let options = &state.params.options;
     let serves_v2 = match options.profile.as_str() {
@@ -55,7 +57,7 @@ pub(crate) fn render(ViewContext { session, state, .. }: ViewContext<'_>) -> Htm
         "3.4" | "3.5" => options.v2,
         _ => false,
     };
-    html! { <KeysTab epoch={session.epoch()} {session} {lesson_prefix} {serves_v2} /> }
+    html! { <KeysTab epoch={session.epoch()} {session} {lesson_prefix} {serves_v2} parts={key_parts} /> }
 }
 
 /// The panel's state. Handlers read it here, because several keys may be pressed between two renders.
@@ -108,8 +110,19 @@ fn KeysTab(props: &Props) -> Html {
     // A member on a machine has its own flags, so v2 keys can exist without the option.
     let nodes = reply.as_deref().and_then(Option::as_deref).map_or(&[][..], |it| &it.v2);
     let has_v2 = props.serves_v2 || !nodes.is_empty();
-    html! {
-        <div class="stores" data-v2={has_v2.to_string()}>
+
+    // Only the report of the revisions has a lease's remaining time.
+    let keys = panel.keys();
+    let prefix = keys.detail.clone().unwrap_or_else(|| draw::history::parse_prefix(&keys.prefix));
+    let has_lease = keys.results.iter().flat_map(|it| &it.rows).any(|it| it.pair.lease != 0);
+    let query =
+        has_lease.then(|| Query { prefix: prefix.clone(), revisions: 1, ..Query::default() });
+    let report = use_report(&props.session, props.epoch, history::SCHEDULE, query).report;
+    let leases =
+        report.as_deref().and_then(|it| Some(it.as_ref()?.leases.clone())).unwrap_or_default();
+
+    let list = html! {
+        <div class="stores" data-v2={has_v2.to_string()} hidden={props.parts == KeyParts::Revisions}>
             <section hidden={!has_v2} data-testid="keys-v2">
                 { v2_tree::render(nodes) }
             </section>
@@ -117,9 +130,15 @@ fn KeysTab(props: &Props) -> Html {
                 <h3 hidden={!has_v2}>
                     { say("v3 store") }{ " " }<span>{ say("a sorted list of keys") }</span>
                 </h3>
-                <KeyPanel session={props.session.clone()} keys={ByIdentity(panel.keys())} {panel} />
+                <KeyPanel session={props.session.clone()} keys={ByIdentity(keys)} {panel} {leases} />
             </section>
         </div>
+    };
+    match props.parts {
+        KeyParts::List => list,
+        _ => {
+            html! { <Revisions session={props.session.clone()} epoch={props.epoch} {prefix} {list} /> }
+        }
     }
 }
 
@@ -128,10 +147,11 @@ struct PanelProps {
     session: SessionHandle,
     panel: Panel,
     keys: ByIdentity<Keyspace>,
+    leases: Vec<Lease>,
 }
 
 #[component]
-fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys) }: &PanelProps) -> Html {
+fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys), leases }: &PanelProps) -> Html {
     let grid = use_node_ref();
     // A new size renders the panel again, which measures its rows.
     use_size(&grid);
@@ -161,21 +181,19 @@ fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys) }: &PanelProps) 
         }
     });
     let is_open = keys.detail.is_some();
-    let key = keys.detail.as_deref().map(|it| String::from_utf8_lossy(it).into_owned());
-    let show_history = session.callback(Request::KeyHistory(key.unwrap_or_default()));
+
     html! {
         <div class="keys-panel" data-testid="keys" {onkeydown}>
             <div class="keys-head">
                 { render_tools(&[], html! {
                     <div class="keys-tools" hidden={is_open}>
                         { render_toolbar(panel, keys) }
-                        { button("keys-history", say("History"))
-                            .on_click(session.callback(Request::KeyHistory(keys.prefix.clone()))) }
+
                     </div>
                 }) }
                 <div class="keys-tools" hidden={!is_open}>
                     { render_button(panel, BACK, "key-back", None, KeysEvent::Detail(None)) }
-                    { button("key-history", say("History")).key("history").on_click(show_history) }
+
                     <span key="why" class="why-slot">
                         {
                             for keys.detail.iter().map(|key| {
@@ -193,7 +211,7 @@ fn KeyPanel(PanelProps { session, panel, keys: ByIdentity(keys) }: &PanelProps) 
                     { format_status(keys) }
                 </p>
             </div>
-            { render_rows(panel, keys, grid) }
+            { render_rows(panel, keys, leases, grid) }
             <div class="key-detail" hidden={!is_open} data-testid="key-detail" data-figure="">
                 { for keys.detail.iter().map(|key| render_detail(key, keys)) }
             </div>
@@ -282,7 +300,7 @@ fn format_status(keys: &Keyspace) -> String {
     }
 }
 
-fn render_rows(panel: &Panel, keys: &Keyspace, node: NodeRef) -> Html {
+fn render_rows(panel: &Panel, keys: &Keyspace, leases: &[Lease], node: NodeRef) -> Html {
     let nothing = KeyResults::default();
     let seen = keys.results.as_deref().unwrap_or(&nothing);
     let count = seen.row_count;
@@ -330,7 +348,7 @@ fn render_rows(panel: &Panel, keys: &Keyspace, node: NodeRef) -> Html {
             >
                 { render_header() }
                 <div key="above" role="presentation">{ space(first) }</div>
-                { for (first..last).map(|place| render_row(keys, place, seen.row(place))) }
+                { for (first..last).map(|place| render_row(keys, place, seen.row(place), leases)) }
                 <div key="below" role="presentation">{ space(count - last) }</div>
             </div>
         </>

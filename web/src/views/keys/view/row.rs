@@ -6,6 +6,7 @@ use crate::widgets::text::render_facts_list;
 use draw::byte_text::{display_bytes, display_key, truncate_line};
 use draw::registry::resources::note_for_key;
 use primitives::texts;
+use store_report::mvcc::Lease;
 use yew::prelude::*;
 use yew::virtual_dom::Key;
 
@@ -25,7 +26,12 @@ pub(crate) fn render_header() -> Html {
 }
 
 /// Renders the row at `place`. `row` is `None` while it is loading.
-pub(crate) fn render_row(keys: &Keyspace, place: usize, row: Option<&Row>) -> Html {
+pub(crate) fn render_row(
+    keys: &Keyspace,
+    place: usize,
+    row: Option<&Row>,
+    leases: &[Lease],
+) -> Html {
     let bytes: &[u8] = row.map_or(&[], |row| &row.pair.key);
     let kind = row.map(|row| row.kind);
     let is_open = keys.is_open(bytes);
@@ -57,7 +63,7 @@ pub(crate) fn render_row(keys: &Keyspace, place: usize, row: Option<&Row>) -> Ht
             data-key={name}
         >
             { match row {
-                Some(row) => render_cells(row, is_open, keys.is_sorted),
+                Some(row) => render_cells(row, is_open, keys.is_sorted, leases),
                 None => render_cell("key", "\u{2026}".into()),
             } }
         </div>
@@ -84,7 +90,7 @@ fn render_cell(class: &'static str, text: String) -> Html {
     html! { <span {class} role="gridcell" {translate}><bdi>{ text }</bdi></span> }
 }
 
-fn render_cells(row: &Row, is_open: bool, is_sorted: bool) -> Html {
+fn render_cells(row: &Row, is_open: bool, is_sorted: bool, leases: &[Lease]) -> Html {
     let pair = &row.pair;
     if row.kind == Kind::More {
         return render_cell("more", fill("Show {0} more in the sorted list", &[&pair.below]));
@@ -111,7 +117,10 @@ fn render_cells(row: &Row, is_open: bool, is_sorted: bool) -> Html {
     }
     let lease = match pair.lease {
         0 => "\u{2013}".into(),
-        id => format!("{} s \u{2026}{:04x}", pair.lease_ttl_s, id & 0xffff),
+        id => match leases.iter().find(|it| it.id == id).and_then(|it| it.left_s) {
+            Some(left_s) => fill("{0} of {1} s", &[&left_s, &pair.lease_ttl_s]),
+            None => format!("TTL {} s", pair.lease_ttl_s),
+        },
     };
     let is_cut = (pair.value.len() as u64) < pair.value_bytes;
     let (value, is_escaped) = display_bytes(&pair.value, is_cut);

@@ -1,8 +1,8 @@
-//! The parts of the History tab around its diagram: paging, leases and the selected version.
+//! The parts around the diagram of revisions: paging, leases and the selected version.
 
 use super::diagram::Selection;
 use crate::browser::dom::field_value;
-use crate::browser::language::{current_language, say};
+use crate::browser::language::{current_language, fill, say};
 use crate::session::connection_flags;
 use crate::session::handle::{Request, SessionHandle};
 use draw::history::{describe_version, get_command, lease_text};
@@ -73,6 +73,9 @@ pub(super) fn render_leases(report: &Report) -> Html {
                 >
                 </progress>
                 <span class="left">{ text.time }</span>
+                <b class="chip warn" hidden={!lease.is_restarted} data-testid="history-lease-restart">
+                    { fill("\u{2191} restarted by the new leader, {0}", &[&report.member]) }
+                </b>
                 if text.keys.is_empty() {
                     <span class="muted">{ say("no keys") }</span>
                 } else {

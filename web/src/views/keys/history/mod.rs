@@ -1,21 +1,19 @@
-//! The History tab: keys against revisions, with watchers and leases.
+//! The revisions of the Keys view, with watchers, leases and the last transaction.
 
 mod diagram;
 mod parts;
+mod transaction;
 
-use crate::browser::dom::field_value;
 use crate::browser::language::{current_language, fill, say};
-use crate::session::handle::{Request, SessionHandle};
+use crate::session::handle::SessionHandle;
 use crate::session::poll::{Schedule, use_report};
-use crate::session::state::Subjects;
-use crate::views::ViewContext;
 use crate::widgets::extras::render_tools;
+use crate::widgets::heading::render_heading;
 use crate::widgets::size::use_drawing_size;
-use crate::widgets::{capture, use_watch};
+use crate::widgets::{ByIdentity, use_watch};
 use diagram::{Selection, render_diagram};
 use draw::history::{
-    Direction, HEADER_HEIGHT, View, footnotes, layout, parse_prefix, revisions_for_width,
-    store_summary,
+    Direction, HEADER_HEIGHT, View, footnotes, headline, layout, revisions_for_width,
 };
 use std::rc::Rc;
 use store_report::mvcc::Query;
@@ -23,19 +21,21 @@ use web_sys::Element;
 use yew::prelude::*;
 
 /// An idle page queries once a second, so that leases still count down second by second.
-const SCHEDULE: Schedule = Schedule { idle_interval_ticks: 5, ..Schedule::EVERY_MOMENT };
+pub(super) const SCHEDULE: Schedule = Schedule { idle_interval_ticks: 5, ..Schedule::EVERY_MOMENT };
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
-    session: SessionHandle,
-    epoch: u64,
-    prefix: AttrValue,
+    pub(super) session: SessionHandle,
+    pub(super) epoch: u64,
+    pub(super) prefix: Vec<u8>,
+    /// The list of keys, which goes beside the revisions.
+    pub(super) list: Html,
 }
 
 /// State that returns to `None` when `scope` changes.
 #[hook]
 fn use_scoped_state<T: Clone + PartialEq + 'static>(
-    scope: (u64, AttrValue),
+    scope: (u64, Vec<u8>),
 ) -> (Option<T>, Callback<Option<T>>) {
     let state = use_state_eq(|| (scope.clone(), None::<T>));
     let value = state.1.clone().filter(|_| state.0 == scope);
@@ -44,7 +44,7 @@ fn use_scoped_state<T: Clone + PartialEq + 'static>(
 }
 
 #[component]
-pub(crate) fn HistoryTab(props: &Props) -> Html {
+pub(crate) fn Revisions(props: &Props) -> Html {
     let session = &props.session;
     let prefix = &props.prefix;
     // After a seek, the same revision number may belong to another write.
@@ -58,14 +58,17 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
     let height = f64::from(use_drawing_size(&tab).1) * 0.6 - HEADER_HEIGHT;
 
     let query = Query {
-        prefix: parse_prefix(prefix),
+        prefix: prefix.clone(),
         revisions: revisions_for_width(width),
         until,
         selected: selected.clone(),
     };
     // The width is 0 while another pane covers the tab.
     let history = use_report(session, props.epoch, SCHEDULE, (width > 0.0).then_some(query)).report;
-    let report = history.as_ref().and_then(|it| it.report.clone());
+    let report = Option::clone(&use_memo(history.clone().map(ByIdentity), |it| {
+        it.as_deref().and_then(|it| it.clone().map(Rc::new))
+    }));
+    let transaction = transaction::use_transaction(session, props.epoch);
     let is_down = history.is_some() && report.is_none();
     let language = current_language();
     let diagram = use_memo((report.clone(), View { width, height, language }), |(report, view)| {
@@ -103,42 +106,25 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
             }
         }
     };
-    let oninput = capture!([session], move |event: InputEvent| {
-        let typed = field_value(&event);
-        let subjects = session.state().subjects.clone();
-        session.request(Request::Subjects(Subjects { history_prefix: typed.into(), ..subjects }));
-    });
+
     let notes = match &report {
         Some(report) => footnotes(report, &language),
         None if is_down => vec![fill("No member is running, so the history cannot be read.", &[])],
         None => Vec::new(),
     };
     let shown = report.as_deref();
+    let title = match &transaction {
+        Some((transaction, _)) => say(transaction.headline()).to_string(),
+        None => shown.map(|it| headline(it, &language)).unwrap_or_default(),
+    };
+    let pager = shown.map(|report| parts::render_pager(report, until, &set_until));
     html! {
+        <div class="keys-view">
+        { render_heading("history-status", &title, false, render_tools(&[], pager.unwrap_or_default())) }
+        <div class="keys-parts">
+        { props.list.clone() }
         <div ref={tab} class="history-tab">
-            { render_tools(&[], html! {
-                <div class="history-controls">
-                    <input
-                        type="search"
-                        value={prefix.clone()}
-                        placeholder={say("Prefix")}
-                        aria-label={say("Prefix")}
-                        spellcheck="false"
-                        autocapitalize="off"
-                        autocomplete="off"
-                        data-testid="history-prefix"
-                        {oninput}
-                    />
-                    { shown.map(|report| parts::render_pager(report, until, &set_until)) }
-                    <p
-                        class="hint"
-                        data-testid="history-status"
-                        title={shown.map(|it| fill("Read from {0}", &[&it.member]))}
-                    >
-                        { shown.map(|report| store_summary(report, &language)) }
-                    </p>
-                </div>
-            }) }
+            { transaction::render(transaction.as_ref()) }
             <div
                 ref={area}
                 class="history-area"
@@ -165,6 +151,8 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
                 }
             </div>
         </div>
+        </div>
+        </div>
     }
 }
 
@@ -172,8 +160,4 @@ pub(crate) fn HistoryTab(props: &Props) -> Html {
 fn scroll_to_row(area: &Element, top: f64, height: f64) {
     let lowest = (top + height + HEADER_HEIGHT) as i32 - area.client_height();
     area.set_scroll_top(area.scroll_top().max(lowest).min(top as i32));
-}
-
-pub(crate) fn render(ViewContext { session, state, .. }: ViewContext<'_>) -> Html {
-    html! { <HistoryTab epoch={session.epoch()} {session} prefix={&state.subjects.history_prefix} /> }
 }

@@ -72,7 +72,7 @@ fn stored_keys_appear_as_a_tree_as_a_sorted_list_and_in_detail() {
     assert!(nodes[2].contains("nodes"), "{nodes:?}");
     lab.find(row_selector("/registry/masterleases/")).click();
     let leased = wait_for_row(&lab, "/registry/masterleases/10.0.0.1", |_| true);
-    assert!(leased[4].starts_with("600 s \u{2026}"), "{leased:?}");
+    wait_for_row(&lab, "/registry/masterleases/10.0.0.1", |cells| cells[4].ends_with(" of 600 s"));
     assert_eq!(leased[1..4], ["7", "7", "1"]);
 
     lab.find(row_selector("/registry/masterleases/10.0.0.1")).click();
@@ -129,7 +129,7 @@ fn a_write_appears_automatically_and_flashes_once() {
     });
     lab.id("key-back").click();
     lab.wait_until("it is gone", || rows(&lab).len() == 1);
-    // Selecting a member switches to the member panel.
+    lab.id("view-cluster").click();
     lab.find(user::member_selector("m2")).click();
     lab.wait_until("the member", || lab.id("act-stop").count() == 1);
 }

@@ -337,7 +337,7 @@ fn a_start_is_recommended_only_if_it_works_in_its_trial() {
 const ODDITIES: [&str; 9] = [
     "lab disk m3 full; etcdctl put a 1",
     "lab disk m2 slow 30ms",
-    "etcdctl user add root:pw; etcdctl user grant-role root root; etcdctl auth enable",
+    "timeout 9 etcdctl user add root:pw && etcdctl user grant-role root root && etcdctl auth enable",
     "lab latency m1 m2 20ms",
     "lab kill m2",
     "lab pause m3",

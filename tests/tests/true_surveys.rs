@@ -50,7 +50,7 @@ const DATA_CHANGES: [&str; 12] = [
     "etcdctl put subject 1",
     "etcdctl del subject",
     "etcdctl put other 1; etcdctl put other 2",
-    "ssh controller-@ etcdctl snapshot save b.db && for n in 0 1 2; do scp controller-@:b.db . && scp b.db controller-$n:; done",
+    "ssh controller-@ timeout 5 etcdctl snapshot save b.db && for n in 0 1 2; do scp controller-@:b.db . && scp b.db controller-$n:; done",
     "ssh controller-@ etcdutl snapshot restore b.db --data-dir /var/lib/trial",
     "ssh controller-@ systemctl stop etcd",
     "ssh controller-@ 'systemctl stop etcd; mv /var/lib/etcd /var/lib/old; etcdutl snapshot restore b.db --data-dir /var/lib/etcd'",
@@ -123,9 +123,8 @@ fn is_true_end(end: &RouteEnd, (code, output): &(i32, String)) -> bool {
         RouteEnd::WrongScheme => {
             *code != 0 && !is_refused || output.contains("Client sent an HTTP request")
         }
-        RouteEnd::NoRoute | RouteEnd::Firewall(_) | RouteEnd::Partition => {
-            *code != 0 && is_silent || has(&["no route"])
-        }
+        RouteEnd::NoRoute => *code != 0 && output.contains("10.240.0.99"),
+        RouteEnd::Firewall(_) | RouteEnd::Partition => *code != 0 && is_silent,
         _ => false,
     }
 }
@@ -171,9 +170,14 @@ fn check_connections(seed: u64, found: &mut Vec<String>) -> &'static str {
     session.ask("lab heal; sleep 8");
     for host in all.hosts.iter().filter(|it| it.name != "client") {
         let open = host.ports.iter().filter(|it| it.state == PortState::Listening);
-        let drawn = BTreeSet::from_iter(
-            open.map(|it| it.url.rsplit('/').next().unwrap_or_default().replace("0.0.0.0", "*")),
-        );
+        let drawn = BTreeSet::from_iter(open.map(|it| {
+            it.url
+                .rsplit('/')
+                .next()
+                .unwrap_or_default()
+                .replace("0.0.0.0", "*")
+                .replace("localhost", "127.0.0.1")
+        }));
         let (_, sockets) = session.ask(&format!("ssh {} ss -ltn", host.name));
         let sockets = sockets.lines().skip(1).filter_map(|it| it.split_whitespace().nth(3));
         let real = BTreeSet::from_iter(
@@ -209,7 +213,7 @@ fn check_connections(seed: u64, found: &mut Vec<String>) -> &'static str {
             ));
         }
     }
-    draw::connections::label(&route.end)
+    draw::connections::label(route)
 }
 
 #[test]
@@ -302,6 +306,21 @@ fn every_store_has_the_revision_and_the_key_that_its_database_has() {
     let counts = Vec::from_iter(seeds.map(|seed| check_stores(seed, &mut found)));
     assert!(found.is_empty(), "{} are false:\n{}", found.len(), found.join("\n"));
     assert!(counts.iter().all(|it| *it > 1), "{counts:?}");
+}
+
+#[test]
+fn an_expired_certificate_breaks_a_link_only_once_it_is_dialled_again() {
+    let mut session = Session::new(1, "kubeadm-ha");
+    let mut tones_after = |line: &str| {
+        session.ask(line);
+        let all = diagnosis::survey_connections(&session.facts(), None);
+        let own = all.routes.iter().filter(|it| it.from == 1 && it.dialer != Dialer::User);
+        let follows = !session.frame().members[1].leader.is_empty();
+        (Vec::from_iter(own.map(draw::connections::route_tone)), follows)
+    };
+    assert_eq!(tones_after("true"), (vec!["good"; 3], true));
+    assert_eq!(tones_after("lab clock controlplane02 +400d; sleep 5"), (vec!["warn"; 3], true));
+    assert_eq!(tones_after("lab kill controlplane02; sleep 40"), (vec!["bad"; 3], false));
 }
 
 #[test]

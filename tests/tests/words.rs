@@ -365,6 +365,7 @@ fn the_chosen_language_applies_to_page_and_lessons_and_keeps_the_state() {
     let button = "[data-testid=lessons-button]";
     lab.wait_until("German", || lab.find(button).text() == "Lektionen");
     lab.id("side-members").click();
+    lab.id("member-table-open").click();
     lab.wait_until("a German table", || lab.id("member-table").text().contains("Rolle"));
     assert_eq!(enter_ok(&lab, "etcdctl get name --print-value-only"), "Alice\n");
     assert_eq!(lab.state()["members"][0]["status"], json!("running"), "the API stays as it is");

@@ -125,10 +125,9 @@ impl State {
         Some(match tab.share() {
             _ if self.stage() == Stage::View => Share::All,
             _ if tab == Tab::Keys
-                && self.drill().is_none()
-                && self.key_parts() == KeyParts::List =>
+                && (self.drill().is_some() || self.key_parts() != KeyParts::List) =>
             {
-                Share::Half
+                Share::All
             }
             _ if tab == Tab::Members && !self.shows_membership() => Share::Half,
             Share::Most if is_cramped => Share::All,
@@ -142,7 +141,7 @@ impl State {
             _ if !tab.is_diagnosis() => true,
             // A lesson's text refers to them even where it withholds explanations, but not before a bet.
             _ => match self.lesson().filter(|it| it.category() == Category::Lessons) {
-                Some(lesson) => !lesson.awaits_bet(),
+                Some(lesson) => !lesson.awaits_bet() || self.page.is_presenting,
                 None => self.offers_explanations(),
             },
         }

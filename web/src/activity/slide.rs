@@ -69,7 +69,7 @@ impl Parts {
                 Parts { title, has_guide: true, ..picture }
             }
             _ if has_terminal || state.session.is_explaining() => Parts { title, ..picture },
-            Slide::Replay(_) | Slide::Player => picture,
+            Slide::Replay(_) | Slide::Player | Slide::Picture => picture,
             Slide::Output(at) => {
                 let is_ring = has_diagram && state.session.params.options.machines.is_empty();
                 let unwrapped =

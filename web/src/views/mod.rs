@@ -103,7 +103,7 @@ macro_rules! tabs {
 tabs! {
     Sequence: texts("Sequence"), "side-sequence", Most, Tall,    sequence;
     Log:      texts("Raft log"), "side-log",      Half, Strip,   raft_log;
-    Keys:     texts("Keys"),     "side-keys",     All,  Strip,   keys;
+    Keys:     texts("Keys"),     "side-keys",     Half, Strip,   keys;
     Inside:   texts("Inside"),   "side-inside",   All,  Tallest, inside;
     Members:  texts("Members"),  "side-members",  Most, Tallest, membership;
     Connections: texts("Connections"), "side-connections", All, Tall, surveys;

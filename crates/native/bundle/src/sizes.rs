@@ -18,15 +18,15 @@ const EMBED_GZIP_BYTES: usize = 17_600;
 /// The rows of `cargo xtask bench first-visit`: how the names of the files begin that each needs beyond
 /// a running cluster, and the gzip kilobytes in all.
 const VISIT_GZIP_KB: [(&str, &[&str], usize); 6] = [
-    ("a leader", &[], 1_900),
-    ("the story", &["shared.", "later.", "lessons/index."], 3_260),
+    ("a leader", &[], 1_905),
+    ("the story", &["shared.", "later.", "lessons/index."], 3_290),
     (
         "a puzzle",
         &["shared.", "later.", "lessons/practice.", "lessons/puzzles.figure-8.en."],
-        3_255,
+        3_285,
     ),
-    ("the first put", &["console."], 2_845),
-    ("a lesson", &["shared.", "later.", "console.", "lessons/index.", "lessons/r1.en."], 4_210),
+    ("the first put", &["console."], 2_855),
+    ("a lesson", &["shared.", "later.", "console.", "lessons/index.", "lessons/r1.en."], 4_245),
     ("Kubernetes", &["kube.", "lessons/index."], 5_180),
 ];
 

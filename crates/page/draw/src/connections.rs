@@ -2,7 +2,7 @@
 
 use primitives::{Language, texts};
 use why_data::survey::{
-    Audience, CertificateFault, Connections, Dialer, Port, PortState, Route, RouteEnd,
+    Audience, CertificateFault, Connections, Dialer, Host, Port, PortState, Route, RouteEnd,
 };
 
 use crate::Headline;
@@ -12,20 +12,38 @@ pub(crate) fn file_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
+/// A path with only its last directory. kubeadm has three files named `ca.crt`.
+fn short_path(path: &str) -> &str {
+    path.rmatch_indices('/').nth(1).map_or(path, |(at, _)| &path[at + 1..])
+}
+
 /// The failed route that matters most: the user's, then an API server's, then one between members.
 pub fn first_failure(all: &Connections) -> Option<&Route> {
-    all.routes.iter().find(|it| it.end != RouteEnd::Connected)
+    all.routes.iter().filter(|it| it.end != RouteEnd::Connected).min_by_key(|it| it.is_link_up)
 }
 
 /// The position of the host that the headline is about.
 pub fn subject(all: &Connections) -> usize {
-    let request = all.routes.iter().find(|it| it.dialer == Dialer::User);
+    let request = all.routes.iter().find(|it| it.dialer != Dialer::Peer);
     let of_route = |route: &Route| match route.to {
         None if route.dialer == Dialer::Peer => Some(route.from),
         to => Some(to?.0),
     };
-    let first = || all.hosts.iter().position(|it| !it.ports.is_empty());
+    let first = || all.hosts.iter().position(has_etcd);
     first_failure(all).or(request).and_then(of_route).or_else(first).unwrap_or(0)
+}
+
+pub fn has_etcd(host: &Host) -> bool {
+    host.ports.iter().any(|it| it.audience != Audience::Kubernetes && it.state != PortState::Closed)
+}
+
+/// The CSS class of a route.
+pub fn route_tone(route: &Route) -> &'static str {
+    match route.end {
+        RouteEnd::Connected => "good",
+        _ if route.is_link_up => "warn",
+        _ => "bad",
+    }
 }
 
 pub fn audience_title(audience: Audience) -> &'static str {
@@ -59,7 +77,7 @@ pub fn describe_port(port: &Port, language: &Language) -> String {
         }
         (PortState::Closed, _) => return language.fill("nobody listens", &[]),
         (PortState::Stopped, _) => return language.fill("closed: its server is not running", &[]),
-        (_, Some(ca)) => language.fill("needs a certificate from {0}", &[&file_name(ca)]),
+        (_, Some(ca)) => language.fill("needs a certificate from {0}", &[&short_path(ca)]),
         _ if port.is_secure => language.fill("TLS, needs no certificate", &[]),
         _ => language.fill("no TLS", &[]),
     };
@@ -70,8 +88,9 @@ pub fn describe_port(port: &Port, language: &Language) -> String {
 }
 
 /// The word on a route's arrow.
-pub fn label(end: &RouteEnd) -> &'static str {
-    texts(match end {
+pub fn label(route: &Route) -> &'static str {
+    texts(match route.end {
+        _ if route.is_link_up => "works, but a new connection fails",
         RouteEnd::Connected => "connects",
         RouteEnd::NoRoute => "no route",
         RouteEnd::Partition => "partition",
@@ -104,14 +123,17 @@ pub fn describe_failure(all: &Connections, route: &Route, language: &Language) -
         RouteEnd::NoCertificate => language.fill("{0} has no certificate", &[&client]),
         RouteEnd::Rejected(rejection) => {
             let (text, value) = match &rejection.fault {
-                CertificateFault::Dates => {
-                    (texts("{0} rejects {1} of {2}: expired or not yet valid"), "")
+                CertificateFault::Expired => {
+                    (texts("{0} rejects {1} of {2}: expired by its clock"), "")
+                }
+                CertificateFault::NotYetValid => {
+                    (texts("{0} rejects {1} of {2}: not yet valid by its clock"), "")
                 }
                 CertificateFault::Untrusted(ca) if ca.is_empty() => {
                     (texts("{0} rejects {1} of {2}: it was given no CA"), "")
                 }
                 CertificateFault::Untrusted(ca) => {
-                    (texts("{0} rejects {1} of {2}: not signed by {3}"), &**ca)
+                    (texts("{0} rejects {1} of {2}: not signed by {3}"), short_path(ca))
                 }
                 CertificateFault::Usage if rejection.is_by_client => {
                     (texts("{0} rejects {1} of {2}: not for servers"), "")
@@ -137,6 +159,7 @@ pub fn headline(all: &Connections, language: &Language) -> Headline {
     let port = route.to.map(|(host, port)| &all.hosts[host].ports[port]);
     let is_for_peers = route.dialer == Dialer::Peer;
     let text = texts(match (&route.end, port) {
+        _ if route.is_link_up => "{0} still works with {1}, but could not connect to it again",
         (RouteEnd::Refused, Some(it)) if it.state == PortState::Stopped => {
             "{1} refuses {0}, because etcd is not running there"
         }
@@ -163,11 +186,11 @@ pub fn headline(all: &Connections, language: &Language) -> Headline {
     });
     let [client, server] = ends(all, route);
     let text = language.fill(text, &[&client, &server, &route.url]);
-    Headline { text, detail: String::new(), is_bad: true }
+    Headline { text, detail: String::new(), is_bad: !route.is_link_up }
 }
 
 fn describe_health(all: &Connections, language: &Language) -> String {
-    let request = all.routes.iter().find(|it| it.dialer == Dialer::User);
+    let request = all.routes.iter().find(|it| it.dialer != Dialer::Peer);
     if let Some((route, (host, port))) = request.and_then(|it| Some((it, it.to?))) {
         let text = texts(match &all.hosts[host].ports[port] {
             Port { client_ca: Some(_), .. } => "{0} connects to {1}, and both show a certificate",

@@ -212,7 +212,7 @@ impl Context<'_> {
             tone: match () {
                 () if !warnings.is_empty() => "bad",
                 () if is_in_use(store) => "good",
-                () if self.is_waiting(store) => "waiting",
+                () if self.is_waiting(store) => "restored",
                 () => "plain",
             },
             warnings,

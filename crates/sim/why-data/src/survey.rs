@@ -88,6 +88,8 @@ pub struct Route {
     /// The positions of the host and of its port. `None` if no machine has the address.
     pub to: Option<(usize, usize)>,
     pub end: RouteEnd,
+    /// A new handshake fails, but the link works: an older connection is open, or the other side dials.
+    pub is_link_up: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -118,6 +120,12 @@ pub enum RouteEnd {
     Failed,
 }
 
+impl RouteEnd {
+    pub fn is_about_certificate(&self) -> bool {
+        matches!(self, RouteEnd::NoCertificate | RouteEnd::Rejected(_))
+    }
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub struct Rejection {
     pub is_by_client: bool,
@@ -128,8 +136,9 @@ pub struct Rejection {
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum CertificateFault {
-    /// It is not valid at the time of the machine that checks it.
-    Dates,
+    /// By the clock of the machine that checks it.
+    Expired,
+    NotYetValid,
     /// With the path of the CA that did not sign it, which is empty if none was given.
     Untrusted(String),
     /// It lacks `server auth` or `client auth`.

@@ -10,7 +10,7 @@ use super::{LessonState, Phase, Run, timed};
 use crate::activity::workbench::{Event, Workbench};
 use crate::session::replay::ReplayEvent;
 use crate::terminal::console::transcript::{Page, pages};
-use crate::views::View;
+use crate::views::{Tab, View};
 use lesson_data::{HighlightTarget, LessonStep};
 use primitives::Micros;
 use session_input::Action;
@@ -35,6 +35,8 @@ pub(crate) enum Slide {
     Replay(usize),
     /// The view's own player, such as Follow the writes. It is left out if the view has none.
     Player,
+    /// A picture under its own headline, where the answer would leave no slide for it.
+    Picture,
     /// The answer, or else the picture of the outcome.
     Conclusion,
 }
@@ -104,11 +106,18 @@ impl LessonState {
     fn slides(&self, state: &Workbench) -> Vec<Slide> {
         let Some(step) = self.current_step() else { return Vec::new() };
         let replay = self.active_run().presentation.replay.iter().flatten();
+        let is_survey =
+            state.page.tab.is_some_and(Tab::is_diagnosis) || state.session.subjects.has_revisions;
         let has_diagram = state.view() == View::Members
+            && !is_survey
             && state.page.tab.is_none_or(|it| it.share() == crate::views::Share::Half);
         let replay_steps = has_diagram.then(|| replay.map(|it| it.step_count()).sum());
         let pages = self.output_pages(state).len();
-        list_slides(pages, replay_steps, has_picture(step) || pages == 0, step.prediction.is_some())
+        let asks = step.prediction.is_some();
+        let mut slides = list_slides(pages, replay_steps, has_picture(step) || pages == 0, asks);
+        let players = slides.iter_mut().filter(|it| **it == Slide::Player && is_survey && asks);
+        players.for_each(|it| *it = Slide::Picture);
+        slides
     }
 
     /// The slide that is shown. While the solution runs, that is the newest of its output.

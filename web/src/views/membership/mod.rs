@@ -296,12 +296,10 @@ impl View<'_> {
         let command = self.command(forecast);
         let label = forecast.label.clone();
         let point = self.point.clone();
-        let is_template = forecast.is_template;
+
         let onclick = Callback::from(move |event: MouseEvent| {
             // A second click would hit the action that has taken this one's place.
-            if is_template {
-                session.request(Request::InsertCommand(command.clone()));
-            } else if event.detail() <= 1 {
+            if event.detail() <= 1 {
                 point.set(None);
                 session.request(Request::Label(label.as_str().into()));
                 session.request(Request::run(command.clone()));
@@ -508,7 +506,7 @@ impl View<'_> {
             Progress::Later => html! { <li><span>{ &step.label }</span></li> },
         };
         let others = cluster.forecasts.iter().enumerate().filter(|(at, it)| {
-            it.subject.is_none() && !it.change.is_of_zone() && Some(*at) != next
+            it.subject.is_none() && !it.is_template && !it.change.is_of_zone() && Some(*at) != next
         });
         let is_full = cluster.journey.steps.is_empty()
             && cluster.forecasts.iter().any(|it| it.is_template)

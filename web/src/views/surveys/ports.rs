@@ -6,7 +6,8 @@ use crate::browser::language::{current_language, fill, say};
 use crate::widgets::button::button;
 use crate::widgets::icons::{Icon, render_icon};
 use draw::connections::{
-    audience_title, describe_failure, describe_port, label, port_number, subject, tone,
+    audience_title, describe_failure, describe_port, has_etcd, label, port_number, route_tone,
+    subject, tone,
 };
 use std::rc::Rc;
 use why_data::survey::{Connections, Dialer, Host, Port, Route, RouteEnd};
@@ -23,10 +24,6 @@ pub(super) struct Props {
 
 /// The user's choice of a host, and of one of its ports.
 type Choice = (usize, Option<usize>);
-
-fn route_tone(route: &Route) -> &'static str {
-    if route.end == RouteEnd::Connected { "good" } else { "bad" }
-}
 
 #[component]
 pub(super) fn Ports(Props { all, frame, machine }: &Props) -> Html {
@@ -48,11 +45,11 @@ pub(super) fn Ports(Props { all, frame, machine }: &Props) -> Html {
     primitives::sort_by(&mut ports, |one, other| one.1.audience.cmp(&other.1.audience));
     let row = |(row, &(at, port)): (usize, &(usize, &Port))| {
         let is_first = row == 0 || ports[row - 1].1.audience != port.audience;
-        let has_failure =
-            all.routes.iter().any(|it| it.to == Some((shown, at)) && it.end != RouteEnd::Connected);
+
         let content = html! {
             <>
                 <code translate="no">{ &port.url }</code>
+                <small>{ say(audience_title(port.audience)) }</small>
                 <span>
                     { port.is_secure.then(|| render_icon(Icon::Lock)) }{ describe_port(port, &current_language()) }
                 </span>
@@ -60,9 +57,9 @@ pub(super) fn Ports(Props { all, frame, machine }: &Props) -> Html {
         };
         let next = (shown, (chosen != Some(at)).then_some(at));
         html! {
-            <li key={at}>
+            <li key={at} class={is_first.then_some("titled")}>
                 { clients(Some((shown, at))) }
-                <div class={classes!("port-place", has_failure.then_some("failed"))}>
+                <div class="port-place">
                     <small hidden={!is_first}>{ say(audience_title(port.audience)) }</small>
                     { button("port", content).class(classes!("port", tone(port))).pressed(chosen == Some(at))
                         .with("data-url", port.url.clone()).on_click(choose.reform(move |_| next)) }
@@ -90,7 +87,7 @@ pub(super) fn Ports(Props { all, frame, machine }: &Props) -> Html {
                         <h3 translate="no">{ &host.name }{ " " }<code>{ &host.address }</code></h3>
                     </div>
                     <ul class="port-rows">{ for ports.iter().enumerate().map(row) }</ul>
-                    { render_disc(frame, host.member.as_ref()) }
+                    { has_etcd(host).then(|| render_disc(frame, host.member.as_ref())) }
                 </div>
                 <ul class="far-machines">
                     { for others.map(|(at, _)| render_other(all, shown, at, choose.reform(move |_| (at, None)))) }
@@ -103,12 +100,12 @@ pub(super) fn Ports(Props { all, frame, machine }: &Props) -> Html {
 
 fn render_client(all: &Connections, route: &Route) -> Html {
     html! {
-        <li class={route_tone(route)} data-testid="route" data-end={label(&route.end)}>
+        <li class={route_tone(route)} data-testid="route" data-end={label(route)}>
             <div class="dialer" translate="no">
                 <b>{ &route.program }</b><small>{ &all.hosts[route.from].name }</small>
             </div>
             <div class="arrow">
-                <b>{ say(label(&route.end)) }</b>
+                <b>{ say(label(route)) }</b>
                 <small>{ describe_failure(all, route, &current_language()) }</small>
             </div>
         </li>
@@ -127,7 +124,7 @@ fn render_other(all: &Connections, shown: usize, at: usize, onclick: Callback<Mo
     let failure = |route: &&Route| {
         let sign = if route.from == at { "\u{2190} " } else { "\u{2192} " };
         let text = describe_failure(all, route, &current_language());
-        html! { <small>{ sign }{ text.unwrap_or_else(|| say(label(&route.end)).to_string()) }</small> }
+        html! { <small>{ sign }{ text.unwrap_or_else(|| say(label(route)).to_string()) }</small> }
     };
     let mut chips = Vec::from_iter(host.ports.iter().map(|it| (port_number(it), tone(it))));
     chips.dedup();
@@ -137,6 +134,9 @@ fn render_other(all: &Connections, shown: usize, at: usize, onclick: Callback<Mo
             <span>
                 { for chips.iter().map(|(number, tone)| html! { <code class={*tone}>{ number.to_string() }</code> }) }
             </span>
+            <small hidden={!failures().any(|it| it.is_link_up)}>
+                { for failures().take(1).map(|it| say(label(it))) }
+            </small>
             <>{ for failures().map(failure) }</>
         </>
     };

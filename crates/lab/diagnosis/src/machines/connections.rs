@@ -1,6 +1,7 @@
 //! Lists the machines' ports, and follows each client and each peer to the place where it ends now.
 
 use timeline::facts::{Facts, FaultKind, MemberIndex, TypedLine};
+use why_data::inspection::Execution;
 use why_data::survey::{
     Audience, Certificate, Connections, Dialer, Host, Port, PortState, Route, RouteEnd,
 };
@@ -43,6 +44,14 @@ pub fn survey_connections(facts: &Facts, line: Option<&TypedLine>) -> Connection
     }
     all.running_members().for_each(|at| survey.add_peers(at));
     survey.out
+}
+
+/// Whether an API server is using the connection to its only etcd.
+fn has_open_connection(client: Program<'_>) -> bool {
+    let mut components = client.machine.kubernetes.components.iter();
+    let own = components.find(|it| it.component.program() == client.name && client.is_running());
+    own.and_then(|it| it.connection.as_ref())
+        .is_some_and(|it| !it.is_broken && it.endpoints.len() == 1)
 }
 
 fn describe_listener(Listener { program, setting, url }: Listener<'_>) -> Port {
@@ -189,7 +198,9 @@ impl<'m> Survey<'m> {
             it.run.author.line().is_some_and(|own| line.is_none_or(|line| own == line))
         });
         let (client, flags, has_connected) = typed.max_by_key(|it| it.0.run.began_us)?;
-        self.add_client(client, &flags, Dialer::User);
+        // Another attempt would read the files as they are now.
+        let again = Execution { began_us: all.facts.now.time_us, ..client.run.clone() };
+        self.add_client(Program { run: &again, ..client }, &flags, Dialer::User);
 
         // While nothing has changed, the request's own result outranks the checks.
         let is_later = |time_us| time_us > client.run.began_us;
@@ -213,16 +224,17 @@ impl<'m> Survey<'m> {
         Some(())
     }
 
-    fn add_client(&mut self, client: Program<'m>, flags: &ClientFlags, dialer: Dialer) {
+    fn add_client(&mut self, client: Program<'_>, flags: &ClientFlags, dialer: Dialer) {
         let urls =
             routes::urls(client, flags).into_iter().filter(|_| client.run.invocation.is_some());
         for url in urls.filter_map(Url::parse) {
             let url = Url { is_secure: Some(flags.uses_tls(client, url)), ..url };
             let end = End { program: client, flags: &flags.tls };
             let wanted = (client.name != "curl").then_some(Audience::Clients);
-            let (to, end) = self.follow(client.machine, Some(end), url, wanted);
+            let (to, end) = self.follow(self.all.get(client.machine.index), Some(end), url, wanted);
             let to = to.map(|it| self.sockets[it].at);
             let from = usize::from(client.machine.index);
+            let is_link_up = end.is_about_certificate() && has_open_connection(client);
             self.out.routes.push(Route {
                 program: client.name.into(),
                 dialer,
@@ -230,6 +242,7 @@ impl<'m> Survey<'m> {
                 url: url.text(),
                 to,
                 end,
+                is_link_up,
             });
         }
     }
@@ -244,9 +257,10 @@ impl<'m> Survey<'m> {
         let peers = all.known(at).peers.iter().filter(|it| it.id != all.state(at).id);
         for url in peers.filter_map(|it| Url::parse(it.urls.first()?)) {
             let (to, end) = self.follow(machine, client, url, Some(Audience::Peers));
-            let other =
-                to.and_then(|it| self.sockets[it].member).filter(|_| end == RouteEnd::Connected);
-            let end = match other {
+            let other = to.and_then(|it| self.sockets[it].member);
+            let is_link_up = end.is_about_certificate()
+                && other.is_some_and(|it| !all.facts.now.broken.contains(&(at, it)));
+            let end = match other.filter(|_| end == RouteEnd::Connected) {
                 Some(other) if all.state(other).cluster_id != all.state(at).cluster_id => {
                     RouteEnd::OtherCluster
                 }
@@ -266,6 +280,7 @@ impl<'m> Survey<'m> {
                 url: url.text(),
                 to,
                 end,
+                is_link_up,
             });
         }
     }

@@ -265,7 +265,8 @@ pub(crate) fn explain_gateway(server: Program<'_>) -> Option<Finding> {
 fn find_fault(chain: &File, judge: End<'_>, is_server: bool) -> Option<CertificateFault> {
     let it = leaf(chain)?;
     if !is_valid_on(judge.program.machine, it) {
-        Some(CertificateFault::Dates)
+        let has_begun = it.not_before_s <= judge.program.machine.clock_s();
+        Some(if has_begun { CertificateFault::Expired } else { CertificateFault::NotYetValid })
     } else if !judge.loaded_ca().is_some_and(|cas| trusts(cas, chain)) {
         Some(CertificateFault::Untrusted(judge.program.value(judge.flags.ca).into()))
     } else {

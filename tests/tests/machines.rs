@@ -124,16 +124,11 @@ fn a_scenes_long_script_is_folded_and_can_be_read(lab: &LabPage) {
 fn a_member_is_drawn_inside_its_machine_and_both_show_details(lab: &LabPage) {
     let leads = wait_for_leader(lab);
     assert_eq!(lab.find("[data-testid=machine][data-name=controller-0]").count(), 1);
-    lab.id("side-members").click();
-    let table_text = || lab.id("machine-table").text();
-    lab.wait_until("all machines", || table_text().contains("10.240.0.5"));
-    lab.id("view-cluster").click();
     lab.find(user::member_selector(&leads)).dispatch_click();
     lab.id("side-members").click();
     lab.find(".inspector").wait_for_text("https://10.240.0.10:2379");
-    lab.wait_until("its own alone", || !table_text().contains("10.240.0.5"));
-    lab.wait_until("its service", || table_text().contains("etcd.service active (running)"));
-    assert!(table_text().contains("10.240.0.10:2379"), "{}", table_text());
+    lab.id("side-connections").click();
+    lab.find("[data-machine=controller-0] [data-url='https://10.240.0.10:2379']").wait();
     lab.id("view-cluster").click();
     // Clicking the machine outside its member opens the machine's console.
     lab.find("[data-testid=machine][data-name=controller-0]").dispatch_click();

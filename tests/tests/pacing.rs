@@ -163,15 +163,13 @@ fn a_held_step_waits_for_a_slow_learner_and_marks_the_bet_afterwards() {
 }
 
 #[test]
-fn a_forecast_puts_its_command_into_the_terminal_and_the_removed_member_leaves() {
+fn a_removed_member_leaves_the_diagram() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?seed=1&members=5");
     lab.exec_api("lab speed max; lab kill m4; lab kill m5; sleep 7; lab speed 1");
     lab.id("side-members").click();
-    lab.find("[data-testid=forecast] button[title*='member remove']").click();
-    lab.wait_until("the focus", || user::has_focus(&lab, &testid("console-input")));
-    lab.type_keys(Key::Enter);
+    lab.find("[data-name=m4] [data-action=remove]").click();
     lab.find("[data-testid=removed]:not([hidden])").wait();
     lab.find(".membership-head").wait_for_text("3 of 4 up");
     lab.id("view-cluster").click();

@@ -348,6 +348,28 @@ fn three_restores_with_the_defaults_are_three_clusters_from_one_snapshot() {
 }
 
 #[test]
+fn a_restored_directory_names_the_writes_that_it_lacks_also_if_etcd_cannot_read_it() {
+    let mut session = Session::new(1, "three-machines");
+    session.ask(&format!(
+        "{START_ALL}; etcdctl put a 1; {}; {}",
+        DATA_CHANGES[3].replace('@', "0"),
+        DATA_CHANGES[2]
+    ));
+    session.ask(&format!(
+        "ssh controller-0 \"useradd etcd; sed -i '/^Type/a User=etcd' {UNIT}\"; {}; sleep 4",
+        DATA_CHANGES[8].replace('@', "0")
+    ));
+    let stores = diagnosis::survey_stores(&session.facts());
+    let picture =
+        draw::data::picture(&stores, &session.frame(), Subject::default(), &Language::ENGLISH);
+
+    let card = &picture.groups[0].rows[0].directory;
+    let remark = "restored, but not in use \u{b7} lacks the writes after revision 2, up to 4";
+    assert_eq!((&*card.path, card.remark.as_deref()), ("/var/lib/new", Some(remark)));
+    assert_eq!(card.warnings, ["owned by root, but etcd runs as the user etcd"]);
+}
+
+#[test]
 fn a_transaction_shows_the_values_that_it_compared_and_the_branch_that_ran() {
     let mut session = Session::new(1, "");
     for _ in test_support::sample(1..=300, 10) {

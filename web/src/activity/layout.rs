@@ -66,7 +66,7 @@ impl State {
                 height: Height::Tall,
                 ..Screen::default()
             },
-            _ if self.session.params.options.kubernetes => {
+            _ if self.session.has_machines() => {
                 Screen { height: Height::Chart, ..Screen::default() }
             }
             _ => Screen::default(),

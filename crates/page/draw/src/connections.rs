@@ -2,7 +2,8 @@
 
 use primitives::{Language, texts};
 use why_data::survey::{
-    Audience, CertificateFault, Connections, Dialer, Host, Port, PortState, Route, RouteEnd,
+    Audience, CertificateFault, Connections, Dialer, Host, Port, PortState, Rejection, Route,
+    RouteEnd,
 };
 
 use crate::Headline;
@@ -46,8 +47,9 @@ pub fn route_tone(route: &Route) -> &'static str {
     }
 }
 
-pub fn audience_title(audience: Audience) -> &'static str {
-    texts(match audience {
+pub fn audience_title(port: &Port) -> &'static str {
+    texts(match port.audience {
+        _ if port.state == PortState::Closed && !port.is_advertised => "Dialled",
         Audience::Clients => "For clients",
         Audience::Peers => "For members",
         Audience::Metrics => "For metrics",
@@ -77,8 +79,8 @@ pub fn describe_port(port: &Port, language: &Language) -> String {
         }
         (PortState::Closed, _) => return language.fill("nobody listens", &[]),
         (PortState::Stopped, _) => return language.fill("closed: its server is not running", &[]),
-        (_, Some(ca)) => language.fill("needs a certificate from {0}", &[&short_path(ca)]),
-        _ if port.is_secure => language.fill("TLS, needs no certificate", &[]),
+        (_, Some(ca)) => language.fill("needs a certificate signed by {0}", &[&short_path(ca)]),
+        _ if port.is_secure => language.fill("TLS, without client certificates", &[]),
         _ => language.fill("no TLS", &[]),
     };
     let remarks =
@@ -117,9 +119,23 @@ pub fn describe_failure(all: &Connections, route: &Route, language: &Language) -
     Some(match &route.end {
         RouteEnd::NoRoute => language.fill("No machine has the address of {0}", &[&route.url]),
         RouteEnd::Firewall(machine) => {
-            language.fill("A rule on {0} blocks {1}", &[machine, &route.url])
+            language.fill("The firewall of {0} blocks {1}", &[machine, &route.url])
         }
         RouteEnd::WrongScheme => language.fill("{0} dials {1}", &[&client, &route.url]),
+        RouteEnd::Refused | RouteEnd::WrongPort if route.dialer == Dialer::ApiServer => {
+            language.fill("Its --etcd-servers has {0}", &[&route.url])
+        }
+        RouteEnd::Refused if route.dialer == Dialer::Peer => {
+            language.fill("{0} finds nobody at {1}", &[&client, &route.url])
+        }
+        RouteEnd::Rejected(Rejection {
+            certificate,
+            fault: CertificateFault::Host { dialled, valid },
+            ..
+        }) => {
+            let text = texts("{0} dials the name {1}, but {2} is only for: {3}");
+            language.fill(text, &[&client, dialled, &file_name(certificate), &valid.join(", ")])
+        }
         RouteEnd::NoCertificate => language.fill("{0} has no certificate", &[&client]),
         RouteEnd::Rejected(rejection) => {
             let (text, value) = match &rejection.fault {
@@ -138,10 +154,7 @@ pub fn describe_failure(all: &Connections, route: &Route, language: &Language) -
                 CertificateFault::Usage if rejection.is_by_client => {
                     (texts("{0} rejects {1} of {2}: not for servers"), "")
                 }
-                CertificateFault::Usage => (texts("{0} rejects {1} of {2}: not for clients"), ""),
-                CertificateFault::Host(host) => {
-                    (texts("{0} rejects {1} of {2}: not valid for {3}"), &**host)
-                }
+                _ => (texts("{0} rejects {1} of {2}: not for clients"), ""),
             };
             let [judge, owner] =
                 if rejection.is_by_client { [client, server] } else { [server, client] };

@@ -43,6 +43,8 @@ pub struct Card {
     pub machines: Vec<String>,
     pub revision: Option<i64>,
     pub facts: String,
+    /// What a restore has done, or would do.
+    pub remark: Option<String>,
     /// The faults, each in a few words.
     pub warnings: Vec<String>,
     /// `None` without a subject, or if it is not known.
@@ -189,7 +191,7 @@ impl Context<'_> {
         }
         if let Some(user) = &store.user {
             let faults = texts([
-                (is_foreign(store, user), "owned by {0}, but etcd runs as {1}"),
+                (is_foreign(store, user), "owned by {0}, but etcd runs as the user {1}"),
                 (user.is_unlinked, "deleted, but still open"),
                 (user.is_unmounted, "inside the container, on no volume"),
             ]);
@@ -204,7 +206,14 @@ impl Context<'_> {
         let mut machines = Vec::from_iter(copies.map(|it| self.stores[it].machine.clone()));
         machines.dedup();
         Card {
-            path: store.path.clone(),
+            path: store
+                .user
+                .iter()
+                .filter(|it| it.is_unmounted)
+                .find_map(|it| it.settings.first())
+                .map_or(&store.path, |it| &it.value)
+                .clone(),
+            remark: self.remark(at),
             machines,
             revision,
             facts: facts.join(" \u{b7} "),
@@ -217,6 +226,22 @@ impl Context<'_> {
             },
             warnings,
         }
+    }
+
+    /// For a restored directory: whether etcd uses it, and which writes of the old data it lacks.
+    fn remark(&self, at: usize) -> Option<String> {
+        let store = &self.stores[at];
+        let snapshot = &self.stores[store.source.filter(|_| !store.is_snapshot)?];
+        let saved = snapshot.revision?;
+        let newest =
+            snapshot.source.and_then(|it| self.revision(&self.stores[it])).filter(|it| *it > saved);
+        let mut parts = Vec::from_iter(
+            self.is_waiting(store).then(|| self.language.fill("restored, but not in use", &[])),
+        );
+        parts.extend(newest.map(|it| {
+            self.language.fill("lacks the writes after revision {0}, up to {1}", &[&saved, &it])
+        }));
+        (!parts.is_empty()).then(|| parts.join(" \u{b7} "))
     }
 
     /// A restored directory that no etcd uses, on a machine whose etcd runs on no restore.
@@ -235,8 +260,9 @@ impl Context<'_> {
         };
         let fault = (self.running.len() > 1)
             .then(|| language.fill("{0} separate clusters", &[&self.running.len()]))
-            .or(find(is_foreign)
-                .map(|it| about(texts("etcd runs as {2} on {0}, but {1} owns its data"), it)))
+            .or(find(is_foreign).map(|it| {
+                about(texts("etcd runs as the user {2} on {0}, but {1} owns its data"), it)
+            }))
             .or(find(|_, it| it.is_unlinked)
                 .map(|it| about(texts("etcd on {0} runs on files that have been deleted"), it)))
             .or(find(|_, it| it.is_unmounted)

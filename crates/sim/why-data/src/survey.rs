@@ -143,8 +143,11 @@ pub enum CertificateFault {
     Untrusted(String),
     /// It lacks `server auth` or `client auth`.
     Usage,
-    /// With the name or address that it lacks.
-    Host(String),
+    /// It lacks the name or the address that was dialled.
+    Host {
+        dialled: String,
+        valid: Vec<String>,
+    },
 }
 
 /// A snapshot or a data directory.

@@ -182,7 +182,9 @@ fn render_setting(setting: &why_data::survey::Setting, has_place: bool) -> Html 
         <li title={place.clone()}>
             <code translate="no">{ format!("{} {}", setting.name, setting.value) }</code>
             <span class="muted" hidden={!has_place}>{ place }</span>
-            { for setting.pending.iter().map(|it| html! { <b>{ fill("not in effect: {0}", &[it]) }</b> }) }
+            { for setting.pending.iter().map(|it| html! {
+                <b>{ fill("its file has {0}, but etcd started without reading that", &[it]) }</b>
+            }) }
         </li>
     }
 }

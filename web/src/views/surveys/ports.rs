@@ -44,12 +44,15 @@ pub(super) fn Ports(Props { all, frame, machine }: &Props) -> Html {
     let mut ports = Vec::from_iter(host.ports.iter().enumerate());
     primitives::sort_by(&mut ports, |one, other| one.1.audience.cmp(&other.1.audience));
     let row = |(row, &(at, port)): (usize, &(usize, &Port))| {
-        let is_first = row == 0 || ports[row - 1].1.audience != port.audience;
+        let is_first = row == 0 || audience_title(ports[row - 1].1) != audience_title(port);
 
+        let mut routes =
+            all.routes.iter().filter(|it| it.dialer == Dialer::Peer && it.to == Some((shown, at)));
+        let failed = routes.any(|it| route_tone(it) == "bad").then_some("failed");
         let content = html! {
             <>
                 <code translate="no">{ &port.url }</code>
-                <small>{ say(audience_title(port.audience)) }</small>
+                <small>{ say(audience_title(port)) }</small>
                 <span>
                     { port.is_secure.then(|| render_icon(Icon::Lock)) }{ describe_port(port, &current_language()) }
                 </span>
@@ -60,8 +63,8 @@ pub(super) fn Ports(Props { all, frame, machine }: &Props) -> Html {
             <li key={at} class={is_first.then_some("titled")}>
                 { clients(Some((shown, at))) }
                 <div class="port-place">
-                    <small hidden={!is_first}>{ say(audience_title(port.audience)) }</small>
-                    { button("port", content).class(classes!("port", tone(port))).pressed(chosen == Some(at))
+                    <small hidden={!is_first}>{ say(audience_title(port)) }</small>
+                    { button("port", content).class(classes!("port", tone(port), failed)).pressed(chosen == Some(at))
                         .with("data-url", port.url.clone()).on_click(choose.reform(move |_| next)) }
                 </div>
             </li>
@@ -155,6 +158,9 @@ fn render_details(port: &Port) -> Html {
         <ul class="settings port-details" data-testid="port-details">
             <>{ for port.settings.iter().map(|it| render_setting(it, true)) }</>
             { certificate }
+            <li hidden={!port.is_advertised}>
+                { say("The member list has this address, so others look for etcd here.") }
+            </li>
             <li hidden={!port.settings.is_empty()}>{ say("No flag that you can change has made this port.") }</li>
         </ul>
     }

@@ -10,13 +10,15 @@ use yew::prelude::*;
 /// `key` is the subject, as it was typed.
 pub(super) fn render(picture: &Picture, frame: &Frame, key: &str) -> Html {
     let row = |Row { user, directory, transfer }: &Row| {
+        let tone =
+            user.as_ref().map(|it| if it.is_running && !it.is_unmounted { "good" } else { "bad" });
         let transfer = transfer.map(|it| match it {
             Transfer::Save => ("arrow", "snapshot save"),
             Transfer::Restore => ("arrow back", "snapshot restore"),
         });
         html! {
             <li>
-                <div class={classes!("store-user", user.as_ref().map(|it| if it.is_running { "good" } else { "bad" }))}>
+                <div class={classes!("store-user", tone)}>
                     if let Some(user) = user {
                         <span class="store-client" hidden={!user.has_api_server} translate="no">{ API_SERVER }</span>
                         { render_disc(frame, user.member.as_ref()) }
@@ -77,8 +79,11 @@ fn render_card(card: &Card, key: &str, testid: &'static str) -> Html {
             data-revision={card.revision.map(|it| it.to_string())}
             data-has-key={card.has_key.map(|it| it.to_string())}
         >
-            <p translate="no"><code>{ &card.path }</code>{ " " }<span>{ card.machines.join(", ") }</span></p>
+            <p translate="no">
+                <code>{ &card.path }</code>{ " " }<span>{ fill("on {0}", &[&card.machines.join(", ")]) }</span>
+            </p>
             <span>{ &card.facts }</span>
+            <b class="remark" hidden={card.remark.is_none()}>{ card.remark.clone() }</b>
             <>{ for card.warnings.iter().map(|it| html! { <b class="bad">{ it }</b> }) }</>
             { verdict }
         </div>

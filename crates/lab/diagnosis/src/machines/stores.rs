@@ -163,10 +163,9 @@ fn add_restoring(stores: &mut [Store], machine: Machine<'_>, at: usize) -> Optio
             && it.data_dir().and_then(|dir| follow_moves(machine, dir, it.run.began_us))
                 == Some(path)
     };
-    let restore = match machine.runs().rfind(has_run_here) {
-        Some(server) => data::origin(server).restore?,
-        None => unused.max_by_key(|it| it.machine.index == machine.index)?,
-    };
+    let untouched = unused.max_by_key(|it| it.machine.index == machine.index);
+    let served = machine.runs().rfind(|it| has_run_here(it) && it.run.failure.is_none());
+    let restore = served.map_or(untouched, |it| data::origin(it).restore)?;
 
     let hash = restore.run.restored.as_ref()?.hash;
     stores[at].restored_from = restore.run.operands().first().cloned();

@@ -283,9 +283,10 @@ fn is_accepted(chain: &File, judge: End<'_>, is_server: bool) -> bool {
 pub(super) fn end_handshake(client: End<'_>, server: End<'_>, host: &str) -> Option<RouteEnd> {
     let check = |owner: End<'_>, judge, is_by_client: bool| {
         let chain = owner.program.file(owner.flags.cert)?;
-        let lacks_host = is_by_client && !has_host(leaf(chain)?, host);
-        let fault = find_fault(chain, judge, is_by_client)
-            .or(lacks_host.then(|| CertificateFault::Host(host.into())))?;
+        let own = leaf(chain)?;
+        let lacks_host = is_by_client && !has_host(own, host);
+        let fault = find_fault(chain, judge, is_by_client).or(lacks_host
+            .then(|| CertificateFault::Host { dialled: host.into(), valid: own.hosts.clone() }))?;
         let certificate = owner.program.value(owner.flags.cert).into();
         Some(RouteEnd::Rejected(Rejection { is_by_client, certificate, fault }))
     };

@@ -244,7 +244,7 @@ fn a_lesson_shows_only_what_it_has_introduced_and_its_menu_has_the_rest() {
     crate::lessons::begin_first_lesson(&lab);
     assert_eq!(visible(&lab, "header nav button"), ["Playground", "Lessons", "Practice", "Teach"]);
     assert_eq!(visible(&lab, ".cluster :is(button, summary)"), ["View"]);
-    assert_eq!(lab.find(".menu-items [data-view]").count(), 9);
+    assert_eq!(lab.find(".menu-items [data-view]").count(), 10);
 
     lab.id("add-faults").click();
     lab.id("hold-play").wait();

@@ -8,6 +8,7 @@ use crate::activity::screen::{Screen, Stage};
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::browser::site::Embed;
 use crate::session::section::Place;
+use crate::session::state::Subjects;
 use crate::views::{Height, KeyParts, Share, Tab, View};
 use lesson_data::library::Category;
 use session_input::SessionInput;
@@ -117,7 +118,9 @@ impl State {
 
     /// The share of the stage that the detail tab has, if one is shown.
     pub(crate) fn detail_share(&self) -> Option<Share> {
-        let tab = self.page.tab.filter(|it| !self.has_compact_stage() && self.offers_tab(*it))?;
+        let tab = self.page.tab.filter(|it| {
+            !self.has_compact_stage() && self.offers_tab(*it) && !self.waits_for_bet(*it)
+        })?;
         let is_cramped = self.page.is_presenting
             || self.has_small_screen()
             || tab == Tab::Members
@@ -138,19 +141,28 @@ impl State {
     pub(crate) fn offers_tab(&self, tab: Tab) -> bool {
         match tab {
             Tab::Requests => self.session.params.is_attached,
-            _ if !tab.is_diagnosis() => true,
-            // A lesson's text refers to them even where it withholds explanations, but not before a bet.
-            _ => match self.lesson().filter(|it| it.category() == Category::Lessons) {
-                Some(lesson) => !lesson.awaits_bet() || self.page.is_presenting,
-                None => self.offers_explanations(),
-            },
+            // A lesson's text refers to them, even where an assignment withholds explanations.
+            _ if tab.is_diagnosis() => {
+                self.offers_explanations()
+                    || self.lesson().is_some_and(|it| it.category() == Category::Lessons)
+            }
+            _ => true,
         }
     }
 
+    /// Whether a step's own view would give away the answer to its open bet.
+    fn waits_for_bet(&self, tab: Tab) -> bool {
+        tab.is_diagnosis()
+            && self.session.subjects.is_scripted
+            && !self.page.is_presenting
+            && self.lesson().is_some_and(|it| it.awaits_bet())
+    }
+
     pub(crate) fn key_parts(&self) -> KeyParts {
+        let Subjects { has_revisions, is_scripted, .. } = self.session.subjects;
         match () {
-            () if !self.has_steps() || self.added_controls.tools => KeyParts::Both,
-            () if self.session.subjects.has_revisions => KeyParts::Revisions,
+            () if self.added_controls.tools || !(self.has_steps() || is_scripted) => KeyParts::Both,
+            () if has_revisions => KeyParts::Revisions,
             () => KeyParts::List,
         }
     }
@@ -274,6 +286,36 @@ mod tests {
         assert_eq!(layout(&state), Layout::Terminal);
         let next = State::new(crate::session::params::parse("?members=5")).with_page_state(&state);
         assert_eq!(layout(&next), Layout::Diagram);
+    }
+
+    #[test]
+    fn a_scene_has_the_list_of_keys_beside_its_diagram_and_a_click_adds_the_revisions() {
+        let mut state = State::new(crate::session::params::parse(""));
+        state.show_highlights(&[HighlightTarget::Keys(String::new())]);
+        assert_eq!((state.key_parts(), state.shows_diagram()), (KeyParts::List, true));
+        state.reduce(Event::Tab(Some(Tab::Keys)));
+        assert_eq!((state.key_parts(), state.has_own_headline()), (KeyParts::Both, true));
+    }
+
+    #[test]
+    fn an_exam_and_an_unsolved_incident_offer_neither_ports_nor_data() {
+        for (id, is_offered) in [("t2", true), ("incident.quota", false), ("exam.cka.1", false)] {
+            let mut state = state_in_lesson(&[]);
+            let lesson =
+                Lesson { id: id.into(), steps: vec![LessonStep::default()], ..Lesson::default() };
+            let link = crate::session::params::LessonLink { lesson: id.into(), step: None };
+            let lesson =
+                LessonState { lesson: Some(Rc::new(lesson)), link, ..LessonState::default() };
+            state.activity = Activity::Lesson(Rc::new(lesson));
+            for tab in [Tab::Connections, Tab::Data] {
+                state.reduce(Event::Tab(Some(tab)));
+                assert_eq!(
+                    [state.offers_tab(tab), state.detail_share().is_some()],
+                    [is_offered; 2],
+                    "{id}"
+                );
+            }
+        }
     }
 
     #[test]

@@ -52,6 +52,8 @@ pub(crate) struct Subjects {
     pub(crate) key_prefix: Option<ByIdentity<String>>,
     /// The step is about the keys' revisions, and not about their list.
     pub(crate) has_revisions: bool,
+    /// A step or a scene has opened the tab, and not the user.
+    pub(crate) is_scripted: bool,
     /// The key that the Data view looks for, as typed.
     pub(crate) data_key: yew::AttrValue,
     /// The machine that the Connections view shows. If empty, it follows the last request.

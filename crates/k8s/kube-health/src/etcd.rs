@@ -28,7 +28,13 @@ pub fn reachable_voters(frame: &Frame, member: &MemberView) -> usize {
         let votes = member.peers.iter().any(|peer| peer.id == other.id && !peer.learner);
         let votes = votes || member.peers.is_empty() && other.name == member.name;
         let is_connected = !is_cut(&member.name, &other.name) && !is_cut(&other.name, &member.name);
-        votes && is_running(other) && other.cluster_id == member.cluster_id && is_connected
+        // Members that were restored with the same flags have the same id.
+        let is_twin = other.id == member.id && other.name != member.name;
+        votes
+            && !is_twin
+            && is_running(other)
+            && other.cluster_id == member.cluster_id
+            && is_connected
     };
     frame.members.iter().filter(counts).count()
 }

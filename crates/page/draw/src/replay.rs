@@ -357,8 +357,9 @@ impl<'a> Builder<'a> {
         };
         let all = || MemberIndex::all().zip(&state.members);
         let name_of = |id: &u64| {
-            all()
-                .find(|it| it.1.id == *id && *id != 0)
+            let found = all().filter(|it| it.1.id == *id && *id != 0);
+            found
+                .min_by_key(|it| !it.0.is_in(own.voters))
                 .map(|it| self.name(it.0))
                 .unwrap_or_default()
         };

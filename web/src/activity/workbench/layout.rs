@@ -113,6 +113,7 @@ impl Workbench {
             _ => highlights.contains(&HighlightTarget::Metrics).then_some(Tab::Metrics),
         };
         self.reduce(Event::Tab(tab));
+        self.session.subjects.is_scripted = true;
     }
 
     /// Whether the panes take turns.

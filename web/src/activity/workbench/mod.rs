@@ -168,6 +168,7 @@ impl Workbench {
 
     fn switch_tab(&mut self, tab: Option<Tab>) {
         (self.page.tab, self.has_chosen_registry) = (tab, false);
+        self.session.subjects.is_scripted = false;
         self.session.diagram.walkthrough.take_if(|it| it.is_inside && tab != Some(Tab::Inside));
         if let (Some(Tab::Inside), Some(name)) = (tab, &self.session.diagram.selected) {
             self.session.subjects.member.clone_from(name);

@@ -167,7 +167,17 @@ pub fn describe_failure(all: &Connections, route: &Route, language: &Language) -
 
 pub fn headline(all: &Connections, language: &Language) -> Headline {
     let Some(route) = first_failure(all) else {
-        return Headline { text: describe_health(all, language), ..Headline::default() };
+        let is_dead = |it: &Port| {
+            it.is_advertised && it.state == PortState::Closed && it.audience == Audience::Clients
+        };
+        let host = all.hosts.get(subject(all)).filter(|it| it.ports.iter().any(is_dead));
+        let has_request = all.routes.iter().any(|it| it.dialer == Dialer::User);
+        let text = match host.filter(|_| !has_request) {
+            Some(host) => language
+                .fill("Nothing listens where {1} tells clients to connect", &[&"", &host.name]),
+            None => describe_health(all, language),
+        };
+        return Headline { text, ..Headline::default() };
     };
     let port = route.to.map(|(host, port)| &all.hosts[host].ports[port]);
     let is_for_peers = route.dialer == Dialer::Peer;

@@ -11,7 +11,7 @@ use crate::session::handle::{Request, SessionHandle};
 use crate::session::poll::{Schedule, use_report};
 use crate::session::query::Encoded;
 use crate::session::state::{SessionState, Subjects};
-use crate::widgets::extras::render_tools;
+use crate::widgets::extras::{Extra, render_extra, render_tools};
 use crate::widgets::heading::render_heading;
 use crate::widgets::text::ETCD;
 use crate::widgets::{ByIdentity, capture};
@@ -130,7 +130,7 @@ fn DataTab(props: &Props) -> Html {
                 "data-headline",
                 &picture.headline.text,
                 picture.headline.is_bad,
-                render_tools(&[], field),
+                render_tools(&[], render_extra(Extra::SelfStudy, field)),
             ) }
             { stores::render(&picture, frame, &subjects.data_key) }
         </div>

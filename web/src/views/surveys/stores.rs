@@ -4,11 +4,18 @@ use super::{render_disc, render_setting};
 use crate::browser::language::{fill, say};
 use crate::widgets::text::API_SERVER;
 use draw::data::{Card, Group, Picture, Row, Transfer};
+use why_data::survey::Setting;
 use world_view::Frame;
 use yew::prelude::*;
 
 /// `key` is the subject, as it was typed.
 pub(super) fn render(picture: &Picture, frame: &Frame, key: &str) -> Html {
+    // The flag is above the arrow, and the volume below.
+    let settings = |all: Option<&[Setting]>| {
+        let items = all.into_iter().flatten().map(|it| render_setting(it, false));
+        html! { <ul class="settings">{ for items }</ul> }
+    };
+    let key = key.strip_prefix("/registry/").unwrap_or(key);
     let row = |Row { user, directory, transfer }: &Row| {
         let tone =
             user.as_ref().map(|it| if it.is_running && !it.is_unmounted { "good" } else { "bad" });
@@ -20,10 +27,15 @@ pub(super) fn render(picture: &Picture, frame: &Frame, key: &str) -> Html {
             <li>
                 <div class={classes!("store-user", tone)}>
                     if let Some(user) = user {
-                        <span class="store-client" hidden={!user.has_api_server} translate="no">{ API_SERVER }</span>
-                        { render_disc(frame, user.member.as_ref()) }
+                        <div class="store-programs">
+                            <span class="store-client" hidden={!user.has_api_server} translate="no">
+                                { API_SERVER }
+                            </span>
+                            { render_disc(frame, user.member.as_ref()) }
+                        </div>
                         <div class="arrow">
-                            <ul class="settings">{ for user.settings.iter().map(|it| render_setting(it, false)) }</ul>
+                            { settings(user.settings.get(..1)) }
+                            { settings(user.settings.get(1..)) }
                         </div>
                     }
                 </div>

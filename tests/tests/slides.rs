@@ -210,7 +210,8 @@ impl Presentation {
         demonstrations.chain(Classic::ALL.map(Self::Scene)).chain(others)
     }
 
-    fn begin(self, lab: &LabPage) {
+    /// Returns the number of a demonstration's steps, which a slide does not list.
+    fn begin(self, lab: &LabPage) -> usize {
         let (query, ready) = match self {
             Self::Demonstration(id) => {
                 (format!("lesson={id}"), "[data-testid=lesson-skip]:enabled")
@@ -222,16 +223,19 @@ impl Presentation {
         };
         lab.open(&format!("?{query}"));
         lab.find(ready).wait();
+        let step_count = lab.find(".marks > li").count();
         match self {
             Self::Scene(_) | Self::Whiteboard(_) => lab.id("whiteboard-present").click(),
             // The board has no such button.
             Self::Puzzle(_) => {}
             _ => lab.id("present").click(),
         }
+        step_count
     }
 
     /// Shows every slide. Where the arrow keys do that, they must also lead back through the same slides.
     fn find_faults(self, lab: &LabPage) -> BTreeSet<String> {
+        let step_count = self.begin(lab);
         let mut faults = BTreeSet::new();
         let end_of = |button: &str| format!("[data-testid={button}][aria-disabled=true]");
         let (forwards, beginning) = match self {
@@ -239,7 +243,7 @@ impl Presentation {
                 let end = "[data-testid=lesson-finish]:not([hidden])";
                 let slides = walk(lab, Key::Right, end, &mut faults);
                 let steps = BTreeSet::from_iter(slides.iter().map(|it| &it[0]));
-                assert_eq!(steps.len(), lab.find(".marks > li").count() + 1, "{slides:#?}");
+                assert_eq!(steps.len(), step_count + 1, "{slides:#?}");
                 let beginning = format!("[data-step={}][data-passed=false]", slides[0][0]);
                 (slides, beginning)
             }
@@ -283,7 +287,6 @@ fn the_arrow_keys_lead_through_each_presentation_and_every_slide_is_within_the_l
         println!("{presentation:?} at {width}");
         let lab = LabPage::start();
         lab.resize(width, height);
-        presentation.begin(&lab);
         assert_eq!(presentation.find_faults(&lab), BTreeSet::new());
         lab.assert_clean();
     }

@@ -163,7 +163,9 @@ fn show(lab: &LabPage, case: &Case) -> Option<&'static str> {
     if open == "why-cluster" {
         lab.id("add-faults").and("[aria-pressed=false]").eval("it?.click()");
         // These views have headlines of their own.
-        if ["side-members", "side-inside"].contains(&case.view) {
+        if ["side-members", "side-inside", "side-keys", "side-connections", "side-data"]
+            .contains(&case.view)
+        {
             press(lab, diagram);
         }
     }

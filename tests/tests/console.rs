@@ -400,11 +400,12 @@ fn input_and_output_wrap_at_the_left_edge_and_only_tables_scroll_sideways() {
     lab.assert_clean();
 }
 
+/// A lesson with a tall picture, such as Data or /registry, has the gallery's minimum instead.
 #[test]
 fn beside_a_kubernetes_lesson_the_terminal_has_100_columns_and_20_lines() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
-    lab.open("?lesson=d2");
+    lab.open("?lesson=k6");
     lab.find("[data-testid=predict-option], [data-testid=lesson-goals] [data-met]").wait();
     assert_eq!(lab.id("try-command").count(), 0, "the lesson says what to type");
     assert_eq!(lab.exec_api(r"printf '%0100d\n' $(seq 30)").0, 0);

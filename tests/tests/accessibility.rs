@@ -136,6 +136,7 @@ fn the_page_has_no_serious_violation_in_its_states() {
         if width < 1000 {
             continue;
         }
+        lab.id("view-cluster").click();
         lab.id("present").click();
         // Escape has no effect before the page has drawn what it should close.
         lab.find("[data-presenting=true] .picture").wait();

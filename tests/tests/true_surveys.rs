@@ -430,3 +430,25 @@ fn a_lease_is_marked_from_a_change_of_leader_until_its_renewal() {
     );
     assert_eq!(after("etcdctl lease keep-alive --once $id"), (false, true));
 }
+
+#[test]
+fn a_lease_gains_the_jump_that_timetolive_shows_across_a_change_of_leader() {
+    for (seed, renewal) in [(1, ""), (2, "etcdctl lease keep-alive --once $id; sleep 7"), (3, "")] {
+        let mut session = Session::new(seed, "");
+        session.ask("id=$(etcdctl lease grant 60 | cut -d' ' -f2)");
+        session.ask(&format!("sleep {}; {renewal}", seed * 9));
+        let expiry_s = |session: &mut Session| {
+            let answer = session.ask("etcdctl lease timetolive $id -w json");
+            let answer: serde_json::Value = serde_json::from_str(&answer).expect("JSON");
+            answer["ttl"].as_i64().expect("a TTL") + (session.run.lab.now() / 1_000_000) as i64
+        };
+        let before_s = expiry_s(&mut session);
+        session.ask("lab kill leader; sleep 4; lab start m1; lab start m2; lab start m3; sleep 1");
+        let jump_s = expiry_s(&mut session) - before_s;
+
+        let query = member::history::Query { revisions: 1, ..Default::default() };
+        let gained_s = session.run.history(&query).expect("a report").leases[0].gained_s;
+        // Both times are whole seconds.
+        assert!(gained_s.is_some_and(|it| it.abs_diff(jump_s) <= 1), "{gained_s:?}, {jump_s}");
+    }
+}

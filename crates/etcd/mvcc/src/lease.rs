@@ -241,7 +241,6 @@ impl Lessor {
         self.leases.is_empty()
     }
 
-    /// The lease's expiry time; `None` if it is unknown or this is not the primary.
     /// Whether a lease's timer still runs from the last promotion, and not from a grant or a renewal.
     pub fn is_restarted(&self, id: i64) -> bool {
         let fresh_us = self.leases.get(&id).map(|it| seconds_to_micros(it.restart_ttl_s()));
@@ -249,6 +248,7 @@ impl Lessor {
         expiry.is_some_and(|(own, fresh_us)| own == self.restart_us.saturating_add(fresh_us))
     }
 
+    /// The lease's expiry time; `None` if it is unknown or this is not the primary.
     fn expiry(&self, id: i64) -> Option<Micros> {
         self.expiries.as_ref()?.get(id)
     }

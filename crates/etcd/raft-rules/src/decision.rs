@@ -42,6 +42,10 @@ pub enum Decision {
     LeaseExpired {
         lease: i64,
     },
+    /// As the leader, it restarted a lease's timer for a client.
+    LeaseRenewed {
+        lease: i64,
+    },
     /// A request did not fit, so it proposed the NOSPACE alarm.
     QuotaExceeded {
         call: Option<u64>,

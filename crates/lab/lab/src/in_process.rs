@@ -252,6 +252,7 @@ impl InProcess {
         others
             .filter_map(|actor| member(actor)?.history(&query.watchers_only(), self.lab.now()))
             .for_each(|other| report.merge(other));
+        report.add_lease_gains(&self.lab.world().lease_ages_us());
         Some(report)
     }
 

@@ -17,6 +17,7 @@ pub(crate) struct PendingHistory {
     open: Vec<u16>,
     report: Option<Report>,
     others: Vec<Report>,
+    lease_ages_us: Vec<(i64, u64)>,
 }
 
 impl PendingHistory {
@@ -37,6 +38,7 @@ impl PendingHistory {
     fn post(&mut self) {
         if let Some(report) = &mut self.report {
             self.others.drain(..).for_each(|other| report.merge(other));
+            report.add_lease_gains(&self.lease_ages_us);
         }
         post(&FromLab::Timeline { call: self.call, answer: primitives::encode(&self.report) });
     }
@@ -68,8 +70,14 @@ impl Conductor {
         let count = self.lab.world().member_count() as u16;
         let open: Vec<u16> = (0..count).filter(|actor| self.has_live_instance(*actor)).collect();
         let source = self.lab.world().best_informed(|actor| open.contains(&actor));
-        let mut pending =
-            PendingHistory { call, source, open: open.clone(), report: None, others: Vec::new() };
+        let mut pending = PendingHistory {
+            call,
+            source,
+            open: open.clone(),
+            report: None,
+            others: Vec::new(),
+            lease_ages_us: self.lab.world().lease_ages_us(),
+        };
         if open.is_empty() {
             return pending.post();
         }

@@ -32,6 +32,12 @@ impl World {
         self.encode_facts(0, self.now(), inspections)
     }
 
+    /// Each living lease, with the time since its grant or last renewal.
+    pub fn lease_ages_us(&self) -> Vec<(i64, u64)> {
+        let renewals = self.recorder.renewals_us.iter();
+        renewals.map(|(lease, time_us)| (*lease, self.now().saturating_sub(*time_us))).collect()
+    }
+
     /// Appends a member's disk to the encoding of its memory, which makes an encoded
     /// `inside::Report`. Call [`World::catch_up`] first.
     #[cold]

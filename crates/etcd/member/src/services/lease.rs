@@ -139,6 +139,7 @@ impl PendingRenewals {
         match ctx.state.renew_lease(id, ctx.now)? {
             Renewal::Renewed { ttl_s, clears_checkpoint } => {
                 ctx.counters.leases.renewed += 1;
+                ctx.out.decide(raft_rules::Decision::LeaseRenewed { lease: id });
                 if clears_checkpoint {
                     propose_checkpoints(ctx, vec![(id, 0)]);
                 }

@@ -207,6 +207,7 @@ fn add_leases(lessor: &Lessor, now: Micros, report: &mut Report) {
                 ttl_s: lease.granted_ttl_s,
                 left_s: remaining_ttl_s(lessor, id, now),
                 is_restarted: lessor.is_restarted(id),
+                gained_s: None,
                 keys: lease.keys.iter().take(LEASE_KEYS_MAX).map(|key| key.to_vec()).collect(),
                 key_count: lease.keys.len() as u64,
             });

@@ -88,6 +88,18 @@ impl Report {
             });
         }
     }
+
+    /// Fills in [`Lease::gained_s`], from the time since each lease's grant or last renewal.
+    pub fn add_lease_gains(&mut self, ages_us: &[(i64, u64)]) {
+        for lease in self.leases.iter_mut().filter(|it| it.is_restarted) {
+            let age_us = ages_us.iter().find(|it| it.0 == lease.id).map(|it| it.1);
+            // As in etcd's answer, the time left is rounded down.
+            let gain = |(left_s, age_us): (i64, u64)| {
+                left_s - (lease.ttl_s - age_us.div_ceil(1_000_000) as i64)
+            };
+            lease.gained_s = lease.left_s.zip(age_us).map(gain).filter(|it| *it > 0);
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -157,6 +169,8 @@ pub struct Lease {
     pub left_s: Option<i64>,
     /// A new leader has started its timer again, and nothing has renewed it since.
     pub is_restarted: bool,
+    /// How much later it expires because of that. A lease from a snapshot has no known gain.
+    pub gained_s: Option<i64>,
     /// The client that was granted it. Only `etcd-lab up` knows clients by name.
     pub holder: Option<String>,
     /// Its first keys.

@@ -11,7 +11,7 @@ mod faults;
 mod raft;
 mod runs;
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use crate::slot::{MemberSlot, RaftState};
 use actor::firewall::Firewall;
@@ -44,6 +44,8 @@ pub(crate) struct Recorder {
     /// The leases that a leader is revoking, and the origin of the next alarm.
     expired_leases: VecDeque<i64>,
     alarm_origin: Option<WriteOrigin>,
+    /// By living lease: when it was granted or last renewed. A new leader cannot know that.
+    pub(crate) renewals_us: BTreeMap<i64, Micros>,
     /// The world's numbers for the user's latest calls.
     world_calls: VecDeque<u64>,
     /// Whether any of the user's requests is in a log and undecided, or on its way there.

@@ -47,6 +47,7 @@ impl World {
             Decision::Applied(write) => self.record_write(time, actor, *write),
             Decision::CommittedBatch(batch) => self.record_batch(time, actor, batch.index),
             Decision::SkippedWrites => self.recorder.facts.writes_complete_us = time,
+            Decision::LeaseRenewed { lease } => _ = self.recorder.renewals_us.insert(lease, time),
             Decision::LeaseExpired { lease } => {
                 // The leader has appended the revocation in this turn.
                 let entry = (slot.facts.last_index, slot.facts.term);

@@ -310,6 +310,10 @@ impl World {
                 let inputs = Vec::from_iter(fact.line().cloned());
                 self.push_fault(time, FaultKind::Unstarted { id, is_learner }, inputs);
             }
+            WriteKind::LeaseGrant { lease, .. } => {
+                self.recorder.renewals_us.entry(lease).or_insert(time);
+            }
+            WriteKind::LeaseRevoke { lease } => _ = self.recorder.renewals_us.remove(&lease),
             WriteKind::MemberRemove { id } => {
                 self.repair(
                     time,

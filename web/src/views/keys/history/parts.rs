@@ -55,6 +55,12 @@ pub(super) fn render_pager(
 pub(super) fn render_leases(report: &Report) -> Html {
     let lease = |lease: &Lease| {
         let text = lease_text(lease, &current_language());
+        let restart = match lease.gained_s {
+            Some(gained_s) => {
+                fill("\u{2191} {1} s more from the new leader, {0}", &[&report.member, &gained_s])
+            }
+            None => fill("\u{2191} restarted by the new leader, {0}", &[&report.member]),
+        };
         html! {
             <li
                 key={lease.id}
@@ -74,7 +80,7 @@ pub(super) fn render_leases(report: &Report) -> Html {
                 </progress>
                 <span class="left">{ text.time }</span>
                 <b class="chip warn" hidden={!lease.is_restarted} data-testid="history-lease-restart">
-                    { fill("\u{2191} restarted by the new leader, {0}", &[&report.member]) }
+                    { restart }
                 </b>
                 if text.keys.is_empty() {
                     <span class="muted">{ say("no keys") }</span>

@@ -23,6 +23,7 @@ const boot = (globalThis.etcdlabBoot = {
   fetchDrills: () => fetchBytes('./lessons/drills.bin'),
   fetchLessons,
   fetchLibrary: () => fetchBytes('./lessons/library.bin'),
+  fetchPresentations,
   fetchPractice: () => fetchIndex('catalogue', './lessons/practice.bin'),
   fetchWords,
   loadModule: (name) => loadModule(...BUILD.modules[name]),
@@ -32,6 +33,8 @@ const boot = (globalThis.etcdlabBoot = {
   savePicture: (format) => loadScript('./picture.js').then((picture) => picture.save(format)),
   capturePicture: () => loadScript('./picture.js').then((picture) => picture.capture()),
   usePaperColours: (isOn) => loadScript('./picture.js').then((picture) => picture.usePaperColours(isOn)),
+  readImage: (file) => loadScript('./picture.js').then((picture) => picture.readImage(file)),
+  setPresenting: (isOn) => loadScript('./screen.js').then((screen) => screen.setPresenting(isOn)),
   say,
   explain,
   refreshOffline: async () => (await loadOffline()).refreshStatus(),
@@ -130,7 +133,7 @@ function foreseeModules() {
   const activity = ['ui', 'shared', 'later', 'lab'];
   if (boot.attached) return [['ui'], []];
   if (has('course', 'exam', 'assignment') || (location.hash.startsWith('#s=') && !hasKubernetes)) return [activity, []];
-  if (has('story', 'lesson', 'puzzle', 'logs', 'practice', 'drill', 'incident') || location.hash) return [[...activity, machines], tools];
+  if (has('story', 'class', 'lesson', 'puzzle', 'logs', 'practice', 'drill', 'incident') || location.hash) return [[...activity, machines], tools];
   return [['ui', 'lab', machines], [...tools, 'shared', 'later']];
 }
 
@@ -209,7 +212,7 @@ function spawnInspector() {
 }
 
 // Shows the title and the first sentences of a linked activity until the code that draws it has arrived.
-async function showPreview(words) {
+async function showPreview() {
   const link = location.search.match(/\b(story|lesson|puzzle)=[\w-]+/)?.[0];
   if (!link || !isBuiltIn || isEmbedded || !BUILD.modules.later || navigator.serviceWorker?.controller) return;
   const language = BUILD.languages.find(({ code }) => code === chosenLanguage()) ?? BUILD.languages[0];
@@ -217,8 +220,7 @@ async function showPreview(words) {
   boot.loadModule('later').then(() => preview.remove());
   const all = await (await fetch(language.previews)).json();
   const texts = all[link] ?? all[`${link}-1`] ?? [];
-  await words;
-  texts.forEach((text, at) => (preview.querySelector(at ? 'p' : 'h2').textContent = say(text)));
+  texts.forEach((text, at) => (preview.querySelector(at ? 'p' : 'h2').textContent = text));
   preview.hidden = !texts.length;
 }
 
@@ -273,6 +275,15 @@ async function fetchIndex(kind, fallback) {
   const translated = isBuiltIn && BUILD.languages.find(({ code }) => code === lang)?.[kind];
   const bytes = await (translated ? fetchBytes(translated).catch(() => fetchBytes(fallback)) : fetchBytes(fallback));
   return lang === document.documentElement.lang ? bytes : fetchIndex(kind, fallback);
+}
+
+// Fetches the classes, stories and classic scenes in the page's language. Offline, only the English may be stored.
+async function fetchPresentations() {
+  const { lang } = document.documentElement;
+  const [english] = BUILD.languages;
+  const own = BUILD.languages.find(({ code }) => code === lang) ?? english;
+  const bytes = await fetchBytes(own.presentations).catch(() => fetchBytes(english.presentations));
+  return lang === document.documentElement.lang ? bytes : fetchPresentations();
 }
 
 async function fetchBytes(url) {
@@ -354,7 +365,7 @@ async function adoptLinkWork() {
 async function startPage() {
   const stores = isEmbedded || openStores();
   const words = speakFirst();
-  showPreview(words).catch(() => {});
+  showPreview().catch(() => {});
   const translator = loadScript('./translated.js').then((it) => it.followTranslator(document.getElementById('app')));
   const [ui, embedded] = await Promise.all([loadScript('./ui.js'), isEmbedded && loadScript('./embedded.js'), words, translator]);
   boot.stores = await (embedded ? embedded.isolateStores() : stores);

@@ -19,12 +19,15 @@ const STAGES = [
 ];
 // Controls, and hints about them. A table has buttons that are a part of the picture.
 const OMITTED = `
-  button:not(table *, .registry *, .inside-parts *, .figure, .options *), .registry :is(.link-like, .borderless), .player, .menu,
+  button:not(table *, .registry *, .inside-parts *, .figure, .answers *), .registry :is(.link-like, .borderless), .player, .menu,
   select, input, textarea, .unseen, .splitter, .diagram-menu, .has-menu:not(.flight), .sequence-controls,
   .history-controls, .inside-controls, .inside-space > div, [data-following=false] .inside-head p, .journey, .forecasts,
   .member-ghost, .member-preview:not(:has(ol)), .membership-slot:has(.membership) ~ *, .board-offers, .board-picker,
-  [data-slide] :is(.tab-bar, .transport, .stage-actions), [data-slide]:not([data-slide~=terminal]) .console,
+  [data-slide] :is(dialog, .tab-bar, .transport, .stage-actions), [data-slide]:not([data-slide~=terminal]) .console,
   .same-command b, .log-cell:has(> .add)`;
+
+const SMALL_IMAGE_BYTES = 300_000;
+const SLIDE_PX = 1920;
 
 const FONTS = [
   { family: 'Lab Sans', file: './inter.woff2', weights: '400 700', fallback: 'Inter, Helvetica, Arial, sans-serif' },
@@ -279,6 +282,8 @@ function drawElement(canvas, element, isPart = false) {
   if (element instanceof SVGGraphicsElement && SHAPES.includes(element.localName)) {
     const shape = isVisible ? copyShape(element) : '';
     if (shape && addInk(canvas, box)) drawn = shape;
+  } else if (element instanceof HTMLImageElement) {
+    if (element.src.startsWith('data:') && addInk(canvas, box)) drawn = tag('image', { ...rectangle(box), href: element.src });
   } else {
     const isHtml = element instanceof HTMLElement;
     // A needless clip would cut the text in a program that takes a wider font.
@@ -397,6 +402,21 @@ export async function save(format) {
   Object.assign(document.createElement('a'), { href, download: `${name}.${format}` }).click();
   // The browser is still reading it.
   setTimeout(() => URL.revokeObjectURL(href), 10_000);
+}
+
+/**
+ * A teacher's image as a `data:` URL. A large one is reduced to the size of a slide.
+ * @type {(file: File) => Promise<string>}
+ */
+export async function readImage(file) {
+  const image = Object.assign(new Image(), { src: await toDataUrl(file) });
+  await image.decode();
+  if (file.size <= SMALL_IMAGE_BYTES) return image.src;
+
+  const scale = Math.min(1, SLIDE_PX / Math.max(image.width, image.height));
+  const canvas = Object.assign(document.createElement('canvas'), { width: image.width * scale, height: image.height * scale });
+  canvas.getContext('2d')?.drawImage(image, 0, 0, canvas.width, canvas.height);
+  return canvas.toDataURL('image/webp');
 }
 
 /** The whole stage, as the source of an image. */

@@ -1,10 +1,11 @@
 //! Plays Raft's classic demonstrations on real members, and checks each conclusion against them.
 
-use board::whiteboard::{Classic, Question};
 use board::{Board, BoardMember};
 use draw::classics;
 use draw::log::{Content, LogGrid, Mark, NextIndex};
+use etcd_lab_tests::course::course;
 use lab::manual::Game;
+use lesson_data::presentation::Kind;
 use primitives::{Language, Role};
 
 use crate::explanation_pictures::draw_step;
@@ -15,16 +16,23 @@ const LAPTOP: (f64, f64) = (1300.0, 480.0);
 const FIGURE_8: [&str; 4] = ["12 12 1 1 1", "12 12 1 1 13", "124 12 12 1 13", "13 13 13 13 13"];
 const FIGURE_8_E: &str = "124 124 124 1 13";
 
-/// The position before the first move, and after each.
-fn play(scene: Classic) -> Vec<Board> {
-    let puzzle = Question::from_id(&scene.id()).expect("its own id").to_puzzle();
-    let mut game = Game::new(&puzzle.start()).expect("possible logs");
-    let mut boards = vec![game.board()];
-    for played in &puzzle.solution {
-        game.play_move(played).unwrap_or_else(|it| panic!("{scene:?}, {played}: {it}"));
-        boards.push(game.board());
-    }
-    boards
+/// The ids of the scenes, without `classic-`.
+fn scenes() -> Vec<&'static str> {
+    let all =
+        course().presentations.iter().filter(|it| it.kind == Kind::Classic && it.language == "en");
+    all.filter_map(|it| it.id.strip_prefix("classic-")).collect()
+}
+
+/// The position of each step.
+fn play(scene: &str) -> Vec<Board> {
+    let script = crate::story::scripts(&format!("classic-{scene}")).next().expect("a part");
+    let schedule = script.schedule(false).expect("it has only moves");
+    let board = |span: &lesson_data::presentation::Span| {
+        Game::new(&schedule.log.until(span.end))
+            .unwrap_or_else(|it| panic!("{scene}: {it}"))
+            .board()
+    };
+    schedule.spans.iter().map(board).collect()
 }
 
 fn terms(member: &BoardMember) -> Vec<u64> {
@@ -41,41 +49,37 @@ fn leaders(board: &Board) -> Vec<(&str, u64)> {
     leaders.map(|it| (it.name.as_str(), it.term)).collect()
 }
 
-fn grid(scene: Classic, board: &Board) -> LogGrid {
-    draw_step(&classics::replay(scene, board), 0, LAPTOP, &Language::ENGLISH)
-        .logs
-        .expect("room")
-        .grid
+fn grid(board: &Board) -> LogGrid {
+    draw_step(&classics::replay(board), 0, LAPTOP, &Language::ENGLISH).logs.expect("room").grid
 }
 
 #[test]
 fn each_scene_ends_as_its_conclusion_says() {
-    for scene in Classic::ALL {
+    assert_eq!(scenes().len(), 9);
+    for scene in scenes() {
         let boards = play(scene);
-        assert_eq!(scene.headlines().len(), boards.len(), "{scene:?}");
         let last = boards.last().expect("a position");
         let logs = Vec::from_iter(last.members.iter().map(terms));
         let commits = Vec::from_iter(last.members.iter().map(|it| it.commit));
         let ever_leads = |name: &str| boards.iter().flat_map(leaders).any(|it| it.0 == name);
         let holds = match scene {
-            Classic::Election => leaders(last) == [("m1", 2)] && last.members[4].term == 1,
-            Classic::SplitVote => boards.iter().flat_map(leaders).eq([("m2", 3)]),
-            Classic::RefusedVote => !ever_leads("m3") && ever_leads("m1"),
-            Classic::TwoLeaders => {
-                leaders(last) == [("m1", 1), ("m3", 2)] && commits == [1, 1, 3, 3, 3]
-            }
-            Classic::DeposedLeader => leaders(last) == [("m2", 2)] && logs[0] == [1, 2],
-            Classic::CatchingUp => logs.iter().all(|it| *it == [1, 1, 2, 2, 2]),
-            Classic::LogRepair => logs.iter().all(|it| *it == [1, 1, 2, 3, 3, 4]),
-            Classic::Figure8 => {
+            "election" => leaders(last) == [("m1", 2)] && last.members[4].term == 1,
+            "split-vote" => boards.iter().flat_map(leaders).eq([("m2", 3)]),
+            "refused-vote" => !ever_leads("m3") && ever_leads("m1"),
+            "two-leaders" => leaders(last) == [("m1", 1), ("m3", 2)] && commits == [1, 1, 3, 3, 3],
+            "deposed-leader" => leaders(last) == [("m2", 2)] && logs[0] == [1, 2],
+            "catching-up" => logs.iter().all(|it| *it == [1, 1, 2, 2, 2]),
+            "log-repair" => logs.iter().all(|it| *it == [1, 1, 2, 3, 3, 4]),
+            "figure-8" => {
                 let has_panel = |panel: &&str| boards.iter().any(|it| drawn(it) == *panel);
                 FIGURE_8.iter().all(has_panel) && drawn(last) == FIGURE_8[3] && commits == [1; 5]
             }
-            Classic::Figure8Safe => {
+            "figure-8-safe" => {
                 [&boards[0], last].map(drawn) == [FIGURE_8[2], FIGURE_8_E]
                     && commits[1] == 3
                     && !ever_leads("m5")
             }
+            _ => false,
         };
         assert!(holds && last.violations().count() == 0, "{scene:?}:\n{last}");
     }
@@ -85,9 +89,9 @@ fn each_scene_ends_as_its_conclusion_says() {
 fn every_picture_has_the_members_logs_and_no_overlap() {
     let mut found = Vec::new();
     for (scene, board) in
-        Classic::ALL.into_iter().flat_map(|it| play(it).into_iter().map(move |board| (it, board)))
+        scenes().into_iter().flat_map(|it| play(it).into_iter().map(move |board| (it, board)))
     {
-        let shown = grid(scene, &board);
+        let shown = grid(&board);
         for (row, member) in shown.rows.iter().zip(&board.members) {
             let entries = row.cells.iter().filter_map(|it| match &it.content {
                 Content::Entry(entry) => Some(entry.term),
@@ -96,7 +100,7 @@ fn every_picture_has_the_members_logs_and_no_overlap() {
             assert!(entries.eq(terms(member)), "{scene:?}: {row:?}\n{board}");
         }
 
-        let replay = classics::replay(scene, &board);
+        let replay = classics::replay(&board);
         let views =
             [(350.0, 560.0), LAPTOP, (1860.0, 720.0)].map(|pane| LANGUAGES.map(|it| (pane, it)));
         for (pane, language) in views.concat() {
@@ -120,8 +124,8 @@ fn every_picture_has_the_members_logs_and_no_overlap() {
 
 #[test]
 fn a_rejection_marks_both_entries_and_moves_the_marker_back_and_the_overwrite_follows() {
-    let boards = play(Classic::LogRepair);
-    let [rejected, overwritten] = [3, 4].map(|at| grid(Classic::LogRepair, &boards[at]));
+    let boards = play("log-repair");
+    let [rejected, overwritten] = [3, 4].map(|at| grid(&boards[at]));
     let marks = Vec::from_iter(rejected.rows.iter().map(|it| it.cells[4].mark));
     assert_eq!(marks, [Some(Mark::Conflict), None, Some(Mark::Conflict)]);
     // raft-rs skips entry 4, whose term cannot match either.
@@ -132,8 +136,8 @@ fn a_rejection_marks_both_entries_and_moves_the_marker_back_and_the_overwrite_fo
 
 #[test]
 fn figure_8_ends_with_the_overwritten_entry_struck_out() {
-    let last = play(Classic::Figure8).pop().expect("a position");
-    let rows = grid(Classic::Figure8, &last).rows;
+    let last = play("figure-8").pop().expect("a position");
+    let rows = grid(&last).rows;
     let replaced = Vec::from_iter(rows.iter().map(|it| it.cells[1].replaced_term));
     assert_eq!(replaced, [Some(2), Some(2), Some(2), None, None]);
 }

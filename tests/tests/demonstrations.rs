@@ -3,7 +3,7 @@
 use etcd_lab_tests::locator::testid;
 use std::time::Duration;
 
-use etcd_lab_tests::browser::LabPage;
+use etcd_lab_tests::browser::{Key, LabPage};
 use etcd_lab_tests::user::{enter_ok, wait_for_leader, wait_for_new_leader};
 
 /// The query and the fragment of the link in a field.
@@ -13,39 +13,42 @@ fn read_link(lab: &LabPage, field: &str) -> String {
     link[link.find('?').expect("a query")..].into()
 }
 
-/// Presses the remote's key, unless the page matches the selector already.
-fn press_unless(lab: &LabPage, css: &str) {
-    lab.eval(&format!(
-        "if (!document.querySelector('{css}'))
-             document.body.dispatchEvent(new KeyboardEvent('keydown', {{key: 'ArrowRight', bubbles: true}}))"
-    ));
+/// The place and the step of the slide, once it is shown.
+pub(crate) fn shown_slide(lab: &LabPage) -> (String, String) {
+    let bar = lab.find(".present-bar[data-step]:has([data-testid=present-next]:enabled)");
+    bar.wait();
+    serde_json::from_value(bar.eval("return [it.dataset.place, it.dataset.step]"))
+        .expect("two texts")
 }
 
-/// Goes on to a step, which then waits at its beginning.
+/// Presses a key of the remote, wherever the focus is.
+fn turn(lab: &LabPage, key: &str) -> (String, String) {
+    shown_slide(lab);
+    lab.await_promise(
+        &format!(
+            "new Promise((done) => {{
+                document.body.dispatchEvent(new KeyboardEvent('keydown', {{key: '{key}', bubbles: true}}));
+                setTimeout(done, 150, true);
+            }})"
+        ),
+        vec![],
+    );
+    shown_slide(lab)
+}
+
+/// Goes on to a step's first slide.
 pub(crate) fn advance_to(lab: &LabPage, step: &str) {
-    let css = format!("[data-step={step}]");
-    lab.wait_until(&css, || {
-        if lab.state()["held"] == true {
-            press_unless(lab, &format!("{css}, [data-step][data-passed=false]"));
-        }
-        lab.find(&css).count() == 1 && lab.find("[data-testid=present-next]:enabled").count() == 1
-    });
-    lab.wait_for("the step's beginning", |state| state["held"] == true);
+    lab.wait_until(step, || shown_slide(lab).1 == step || turn(lab, "PageDown").1 == step);
 }
 
-/// Goes on to a step, and plays it to its end.
+/// Goes on to a step's last slide.
 pub(crate) fn play(lab: &LabPage, step: &str) {
     advance_to(lab, step);
-    let css = format!("[data-step={step}][data-passed=true]");
-    lab.wait_until(&css, || {
-        if lab.state()["held"] == true {
-            press_unless(lab, &css);
-            // A second press before the verdict would play the step again.
-            std::thread::sleep(Duration::from_secs(2));
-        }
-        lab.find(&css).count() == 1
+    lab.wait_until("the step's end", || {
+        let before = shown_slide(lab);
+        let after = turn(lab, "PageDown");
+        after == before || (after.1 != step && turn(lab, "PageUp") == before)
     });
-    lab.wait_for("the step's end", |state| state["held"] == true);
 }
 
 #[test]
@@ -69,6 +72,7 @@ fn a_session_becomes_a_link_that_plays_the_same_however_long_the_teacher_talks()
             .contains("this computer")
     );
     let link = read_link(&lab, "demonstration-link");
+    lab.id("demonstration-share").click();
     lab.id("demonstration-assign").click();
     let items = lab.find("[data-testid=assign-items] li");
     lab.wait_until("the demonstration", || items.count() == 1);
@@ -137,4 +141,64 @@ fn the_link_becomes_a_draft_again(lab: &LabPage, link: &str) {
     lab.open(&format!("?draft{}", &link[link.find('#').expect("a fragment")..]));
     lab.wait_until("both steps", || lab.id("demonstration-step").count() == 2);
     assert_eq!(read_link(lab, "demonstration-link"), link);
+}
+
+#[test]
+fn a_class_is_built_from_parts_and_presented_from_its_link_in_another_browser() {
+    let lab = LabPage::start();
+    lab.resize(1366, 768);
+    lab.open("?teach");
+    lab.id("copy-logs-classic-election").click();
+    lab.find("[data-testid=board][data-moves='0']").wait();
+    lab.id("demonstration-step-title").fill("Nobody <b>leads");
+    let add = |name: &str| {
+        lab.id("demonstration-add").click();
+        lab.id(&format!("demonstration-add-{name}")).click();
+    };
+    add("built-in");
+    lab.id("demonstration-choose-c3").click();
+    add("exercise");
+    lab.id("demonstration-choose-v1").click();
+    lab.id("slide-link").wait();
+    lab.id("demonstration-up").click();
+    lab.reload();
+    lab.id("slide-link").wait();
+    let link = read_link(&lab, "demonstration-link");
+    lab.assert_clean();
+    drop(lab);
+
+    let class = LabPage::start();
+    class.resize(1280, 720);
+    class.open(&link);
+    class.id("slide-title").wait_for_text("Nobody <b>leads");
+    advance_to(&class, "s1");
+    class.id("slide-link").wait();
+    advance_to(&class, "three");
+    class.find("[data-testid=predict-option][data-option='1']").click();
+    class.id("slide-hands-input").fill("11");
+    let question = shown_slide(&class);
+
+    // An aside has the terminal beside the members, and the remote leads out of it.
+    class.type_keys(Key::Escape);
+    class.type_keys("/");
+    class.type_line("lab kill m1");
+    class
+        .find(
+            "[data-slide~=terminal][data-slide~=picture] [data-testid=member][data-status=stopped]",
+        )
+        .wait();
+    class.type_keys("half a line");
+    class.type_keys(Key::PageDown);
+    class.id("predict-option").wait();
+    assert_eq!(shown_slide(&class), question);
+    assert_eq!(class.state()["members"][0]["status"], "running");
+    play(&class, "three");
+    assert_eq!(class.find("[data-option='1'] [data-testid=slide-hands]").text(), "11");
+
+    class.type_keys("b");
+    class.id("present-blank").wait();
+    class.id("present-overview").dispatch_click();
+    class.id("overview-slide").click();
+    class.id("slide-title").wait_for_text("Nobody <b>leads");
+    class.assert_clean();
 }

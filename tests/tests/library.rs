@@ -117,7 +117,7 @@ fn each_place_is_a_page_between_which_back_and_forward_move() {
 
     lab.id("teach-button").click();
     lab.id("present-c1").click();
-    lab.find("[data-slide] [data-lesson=c1]").wait();
+    lab.find("[data-slide] [data-step=who]").wait();
     lab.eval("history.back()");
     expect(pages[5]);
     lab.assert_clean();

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use host_query::command_line::put_edited_value;
 use lab::{InProcess, Lab, LabEvent, SessionInput, SessionLog, SessionOptions};
 use primitives::SplitMix64;
-use session_format::demonstration::Draft;
+use session_format::demonstration::{Draft, Part};
 use session_format::file::{self, UploadPolicy};
 use session_format::stand_ins::{PlainSight, Replacements, Salt, stand_ins};
 use session_format::{Branch, Session, link, script};
@@ -280,7 +280,7 @@ impl Visitor {
         let linked =
             |fragment: String| format!("{:?}", link::decode(&fragment).session.expect("a session"));
         let own = Session::from_log(String::new(), log.clone());
-        let mut draft = Draft::new("", &log.options);
+        let mut draft = Part::new("", &log.options);
         draft.record(&log);
         let inputs = session.branches.iter().flat_map(|branch| &branch.log.inputs);
         let file = file::encode(&session, UploadPolicy::Omit).text;
@@ -289,7 +289,7 @@ impl Visitor {
             ("uncompressed link", linked(link::encode_uncompressed(&own))),
             ("session file", format!("{:?}", file::decode(&file).session.expect("a session"))),
             ("script", script::export(&log, &[])),
-            ("demonstration", draft.to_text()),
+            ("demonstration", Draft::of_recording(draft).to_text()),
             (
                 "timeline",
                 inputs.filter_map(|it| draw::timeline::visible_command(&it.what)).collect(),

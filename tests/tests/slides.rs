@@ -3,16 +3,18 @@
 
 use std::collections::BTreeSet;
 
-use board::whiteboard::Classic;
 use etcd_lab_tests::browser::{Key, LabPage};
+use etcd_lab_tests::course::course;
 use etcd_lab_tests::user::wait_for_leader;
+use lesson_data::library::is_demonstration;
+use lesson_data::presentation::{Content, Kind};
 use serde_json::{Value, json};
 use test_support::sample;
 
+use crate::demonstrations::shown_slide;
 use crate::gallery::{find_faults_of_page, find_faults_of_slide};
 use crate::puzzles::{click_move, solution};
 
-const DEMONSTRATIONS: [&str; 10] = ["c3", "c1", "c2", "c4", "c5", "c6", "c7", "c8", "c9", "c10"];
 const PROJECTORS: [(u32, u32); 2] = [(1280, 720), (1920, 1080)];
 /// No demonstration needs as many presses in one direction.
 const PRESSES_MAX: usize = 120;
@@ -61,8 +63,8 @@ fn each_diagram_is_saved_with_its_texts_and_without_its_controls() {
     lab.open("?lesson=c1");
     lab.find("[data-testid=lesson-skip]:enabled").wait();
     lab.id("lesson-present").click();
-    let caption = "[data-slide] .caption:not([hidden])";
-    walk(&lab, Key::Right, caption, &mut BTreeSet::new());
+    let caption = "[data-slide] .in-replay .slide-title";
+    walk(&lab, Key::Right, Some(caption), &mut BTreeSet::new());
     let shown = lab.find(caption).text();
     let texts = saved_texts(&lab, "stage");
     assert_eq!(lab.find(caption).text(), shown);
@@ -81,7 +83,7 @@ fn each_diagram_is_saved_with_its_texts_and_without_its_controls() {
 }
 
 #[test]
-fn a_demonstration_prints_each_step_with_its_outcome() {
+fn a_demonstration_prints_every_slide_and_leaves_the_learners_work_as_it_was() {
     let lab = LabPage::start();
     lab.resize(1366, 768);
     lab.open("?lesson=c3&step=two");
@@ -94,18 +96,19 @@ fn a_demonstration_prints_each_step_with_its_outcome() {
     lab.find("[data-testid=slides-print]:enabled").wait();
 
     lab.call_cdp("Emulation.setEmulatedMedia", json!({"media": "print"}));
-    // For each step: whether its first slide has a question, and whether any has the command.
-    let steps = lab.eval(
-        "const slides = [...document.querySelectorAll('.slide')];
-         const text = (slide) => atob(slide.querySelector('img').src.split(',')[1]);
-         return Object.entries(Object.groupBy(slides, (it) => it.querySelector('h2').textContent)).map(([title, own]) =>
-             [title, text(own[0]).includes('?'), own.some((it) => text(it).includes('put bet three'))])",
+    let printed = lab.eval(
+        "const text = (slide) => atob(slide.querySelector('img').src.split(',')[1]);
+         const slides = [...document.querySelectorAll('.slide')];
+         return [slides.map((it) => it.querySelector('.slide-place').lastChild.textContent),
+             text(slides[0]).includes('?') && text(slides[0]).includes('put bet three'),
+             slides.at(-1).querySelector('h2').textContent]",
     );
-    assert_eq!(
-        steps,
-        json!([["One of three fails", true, true], ["One of two fails", true, false]])
-    );
+    let count = printed[0].as_array().map_or(0, Vec::len);
+    let places = Vec::from_iter((1..=count).map(|at| format!("{at} of {count}")));
+    assert_eq!(printed, json!([places, true, "Summary"]));
     assert_eq!(lab.eval("return document.querySelector('main').offsetHeight"), 0);
+    lab.call_cdp("Emulation.setEmulatedMedia", json!({"media": ""}));
+    lab.type_keys(Key::Escape);
     lab.find("[data-presenting=false] [data-step=two][data-passed=false]").wait();
     assert_eq!((lab.exec_api("cat note").1.as_str(), progress()), ("mine\n", before));
     lab.assert_clean();
@@ -157,11 +160,11 @@ fn the_whiteboard_is_presented_and_the_keys_hide_and_show_its_answers() {
 /// Waits until the slide is at rest, and checks it against the limits. Returns its step, parts and sentences.
 fn measure(lab: &LabPage, faults: &mut BTreeSet<String>) -> [String; 3] {
     let read = "const texts = [...document.querySelectorAll('.slide-title, .caption, .slide-output, \
-            [data-testid=squares-title], .inside-head h2, .predict:not([hidden]) .right, \
+            .slide-words, [data-testid=squares-title], .inside-head h2, \
             [data-testid=board-headline], .whiteboard-answers h3')];
         const isShown = (it) => it.checkVisibility({ visibilityProperty: true }) && it.offsetWidth > 1;
-        const place = document.querySelector('[data-testid=board], .lesson-body')?.dataset;
-        return [place?.step ?? place?.moves ?? '', document.querySelector('.page').dataset.slide,
+        const { place } = document.querySelector('.present-bar').dataset;
+        return [place ?? '', document.querySelector('.page').dataset.slide,
             texts.filter(isShown).map((it) => it.textContent).join()]";
     lab.await_promise("new Promise((done) => setTimeout(done, 400, true))", vec![]);
     let busy = "[data-testid=present-next]:disabled, [data-testid=board][data-busy=true]";
@@ -175,23 +178,34 @@ fn measure(lab: &LabPage, faults: &mut BTreeSet<String>) -> [String; 3] {
     slide
 }
 
-/// Presses the key until `goal` is shown, and measures every slide on the way.
-fn walk(lab: &LabPage, key: Key, goal: &str, faults: &mut BTreeSet<String>) -> Vec<[String; 3]> {
-    let mut slides = Vec::new();
+/// Presses the key until `goal` is shown, or else until it changes nothing. Measures every slide on the way.
+fn walk(
+    lab: &LabPage,
+    key: Key,
+    goal: Option<&str>,
+    faults: &mut BTreeSet<String>,
+) -> Vec<[String; 3]> {
+    let mut slides: Vec<[String; 3]> = Vec::new();
     for _ in 0..PRESSES_MAX {
-        slides.push(measure(lab, faults));
-        if lab.find(goal).count() > 0 {
+        let slide = measure(lab, faults);
+        if goal.is_none() && slides.last().is_some_and(|it| it[0] == slide[0]) {
+            return slides;
+        }
+        slides.push(slide);
+        if goal.is_some_and(|it| lab.find(it).count() > 0) {
             return slides;
         }
         lab.type_keys(key);
     }
-    panic!("the keys do not lead to {goal}: {slides:#?}");
+    panic!("the keys do not lead to {goal:?}: {slides:#?}");
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 enum Presentation {
-    Demonstration(&'static str),
-    Scene(Classic),
+    /// Its query, and the number of its steps.
+    Slides(String, usize),
+    /// The parts of a class that are its own, each with its index and its number of steps.
+    Class(&'static str, Vec<(usize, usize)>),
     Playground,
     Puzzle(&'static str),
     /// The logs, or none for the first example.
@@ -199,62 +213,75 @@ enum Presentation {
 }
 
 impl Presentation {
-    fn all() -> impl Iterator<Item = Presentation> {
-        let others = [
+    fn all() -> Vec<Presentation> {
+        let mut all = vec![
             Self::Playground,
             Self::Puzzle("double-vote"),
             Self::Whiteboard(""),
             Self::Whiteboard("1,1/1,2/1,3"),
         ];
-        let demonstrations = DEMONSTRATIONS.map(Self::Demonstration).into_iter();
-        demonstrations.chain(Classic::ALL.map(Self::Scene)).chain(others)
+        let cards = course().index.lessons.iter().filter(|it| is_demonstration(it));
+        all.extend(cards.map(|it| Self::Slides(format!("lesson={}", it.id), it.steps.len())));
+
+        for own in course().presentations.iter().filter(|it| it.language == "en") {
+            let steps = own.scripts().map(|it| it.steps.len()).sum();
+            let parts = own.parts.iter().enumerate().filter_map(|(at, part)| match &part.content {
+                Content::Own(script) => Some((at, script.steps.len())),
+                Content::Named(_) => None,
+            });
+            all.push(match own.kind {
+                Kind::Class => Self::Class(&own.id, parts.collect()),
+                Kind::Story => Self::Slides(format!("story={}", own.id), steps),
+                Kind::Classic => Self::Slides(format!("puzzle=logs-{}", own.id), steps),
+            });
+        }
+        all
     }
 
-    /// Returns the number of a demonstration's steps, which a slide does not list.
-    fn begin(self, lab: &LabPage) -> usize {
+    fn begin(&self, lab: &LabPage) {
         let (query, ready) = match self {
-            Self::Demonstration(id) => {
-                (format!("lesson={id}"), "[data-testid=lesson-skip]:enabled")
-            }
-            Self::Scene(scene) => (format!("puzzle={}", scene.id()), ".classic"),
-            Self::Playground => ("seed=1".into(), ".picture .member"),
+            Self::Slides(query, _) => (format!("{query}&present"), ".present-bar[data-step]"),
+            Self::Class(id, _) => (format!("class={id}"), ".present-bar[data-step]"),
+            Self::Playground => ("seed=1&present".into(), ".picture .member"),
             Self::Puzzle(id) => (format!("puzzle={id}&present"), "[data-verdict=open]"),
-            Self::Whiteboard(logs) => (format!("logs={logs}"), ".logs"),
+            Self::Whiteboard(logs) => (format!("logs={logs}&present"), ".logs"),
         };
         lab.open(&format!("?{query}"));
         lab.find(ready).wait();
-        let step_count = lab.find(".marks > li").count();
-        match self {
-            Self::Scene(_) | Self::Whiteboard(_) => lab.id("whiteboard-present").click(),
-            // The board has no such button.
-            Self::Puzzle(_) => {}
-            _ => lab.id("present").click(),
-        }
-        step_count
     }
 
     /// Shows every slide. Where the arrow keys do that, they must also lead back through the same slides.
-    fn find_faults(self, lab: &LabPage) -> BTreeSet<String> {
-        let step_count = self.begin(lab);
+    fn find_faults(&self, lab: &LabPage) -> BTreeSet<String> {
+        self.begin(lab);
         let mut faults = BTreeSet::new();
         let end_of = |button: &str| format!("[data-testid={button}][aria-disabled=true]");
         let (forwards, beginning) = match self {
-            Self::Demonstration(_) => {
-                let end = "[data-testid=lesson-finish]:not([hidden])";
-                let slides = walk(lab, Key::Right, end, &mut faults);
-                let steps = BTreeSet::from_iter(slides.iter().map(|it| &it[0]));
-                assert_eq!(steps.len(), step_count + 1, "{slides:#?}");
-                let beginning = format!("[data-step={}][data-passed=false]", slides[0][0]);
-                (slides, beginning)
+            Self::Slides(_, step_count) => {
+                let slides = walk(lab, Key::Right, None, &mut faults);
+                let steps = BTreeSet::from_iter(
+                    slides.iter().filter_map(|it| Some(it[0].rsplit_once('.')?.0)),
+                );
+                assert!(steps.len() >= *step_count, "{slides:#?}");
+                (slides, None)
             }
-            Self::Scene(_) => {
-                (walk(lab, Key::Right, &end_of("plan-next"), &mut faults), end_of("plan-back"))
+            Self::Class(id, parts) => {
+                for (part, steps) in parts {
+                    lab.open(&format!("?class={id}&slide={}.{steps}.99", part + 1));
+                    assert!(shown_slide(lab).0.starts_with(&format!("{}.{steps}.", part + 1)));
+                    walk(
+                        lab,
+                        Key::Left,
+                        Some(&format!("[data-place='{}.1.1']", part + 1)),
+                        &mut faults,
+                    );
+                }
+                return faults;
             }
             Self::Whiteboard(_) => {
                 let [beginning, end] =
                     ["whiteboard-reveal-back", "whiteboard-reveal-next"].map(end_of);
-                walk(lab, Key::Left, &beginning, &mut faults);
-                (walk(lab, Key::Right, &end, &mut faults), beginning)
+                walk(lab, Key::Left, Some(&beginning), &mut faults);
+                (walk(lab, Key::Right, Some(&end), &mut faults), Some(beginning))
             }
             Self::Playground => {
                 wait_for_leader(lab);
@@ -271,7 +298,7 @@ impl Presentation {
             }
         };
 
-        let mut backwards = walk(lab, Key::Left, &beginning, &mut faults);
+        let mut backwards = walk(lab, Key::Left, beginning.as_deref(), &mut faults);
         backwards.reverse();
         assert_eq!(backwards, forwards);
         faults
@@ -280,16 +307,24 @@ impl Presentation {
 
 #[test]
 fn the_arrow_keys_lead_through_each_presentation_and_every_slide_is_within_the_limits() {
-    let cases =
-        PROJECTORS.into_iter().flat_map(|size| Presentation::all().map(move |it| (it, size)));
+    let cases = PROJECTORS
+        .into_iter()
+        .flat_map(|size| Presentation::all().into_iter().map(move |it| (it, size)));
     let cases = Vec::from_iter(cases);
-    for &(presentation, (width, height)) in sample(&cases, cases.len()) {
+    let mut faults = Vec::new();
+    for (presentation, (width, height)) in sample(&cases, cases.len()) {
         println!("{presentation:?} at {width}");
         let lab = LabPage::start();
-        lab.resize(width, height);
-        assert_eq!(presentation.find_faults(&lab), BTreeSet::new());
+        lab.resize(*width, *height);
+        faults.extend(
+            presentation
+                .find_faults(&lab)
+                .iter()
+                .map(|it| format!("{presentation:?} at {width}: {it}")),
+        );
         lab.assert_clean();
     }
+    assert!(faults.is_empty(), "{faults:#?}");
 }
 
 #[test]

@@ -369,49 +369,32 @@ fn pane_sizes_can_be_changed_and_survive_a_reload() {
 fn a_demonstration_is_shown_with_a_remote() {
     let lab = LabPage::start();
     lab.open("?lesson=c1");
-    let at = |step: &str| lab.find(format!("[data-lesson=c1][data-step={step}]")).count() == 1;
     lab.wait_until("the question", || lab.find(".predict:not([hidden])").count() == 1);
-    let size =
-        "return parseFloat(getComputedStyle(document.querySelector('.headline-text')).fontSize)";
-    let before = lab.eval(size).as_f64().expect("a size");
     lab.id("present").click();
-    lab.wait_until("large words", || {
-        lab.eval(size).as_f64().is_some_and(|now| now > 1.25 * before)
-    });
+    let turn = |key: Key, place: &str| {
+        lab.type_keys(key);
+        lab.find(format!("[data-place='{place}']")).wait();
+        crate::demonstrations::shown_slide(&lab);
+    };
+    turn(Key::Left, "1.1.1");
     assert_eq!(lab.eval("return document.querySelector('header').offsetHeight"), json!(0));
     let leads = wait_for_leader(&lab);
-    lab.type_keys(Key::Right);
-    lab.wait_until("the run", || lab.find("[data-step=who][data-passed=true]").count() == 1);
+    turn(Key::Right, "1.1.2");
     assert_ne!(wait_for_leader(&lab), leads);
     assert_ne!(wait_for_leader(&lab), "m2", "the wrong answer must not come true");
-    assert_eq!(lab.find(".predict .right").count(), 0, "its answer comes after the replay");
-    let is_ready = || lab.find("[data-testid=present-next]:enabled").count() == 1;
-    lab.wait_until("the outcome", is_ready);
+    assert_eq!(lab.find(".answers .right").count(), 0, "its answer comes after the replay");
     let time_ms = lab.state()["time_ms"].clone();
-    lab.type_keys(Key::Right);
 
-    // The replay waits at its first step.
-    let position = || {
-        let label =
-            lab.eval("return document.querySelector('[data-testid=caption] b').textContent");
-        let (step, count) = label.as_str()?.strip_prefix("Replay ")?.split_once('/')?;
-        step.parse::<u32>().ok().zip(count.parse::<u32>().ok())
-    };
-    lab.find("[title='Resume the replay']").wait();
-    let (first, count) = position().expect("a step");
-    let forwards = (first + 1..=count).map(|step| (Key::Right, step));
-    for (key, step) in forwards.chain([(Key::Left, count - 1), (Key::PageDown, count)]) {
-        lab.type_keys(key);
-        lab.wait_until("the replay's step", || position() == Some((step, count)));
-    }
-    lab.type_keys(Key::Right);
-    lab.wait_until("the answer", || lab.find(".predict:not([hidden]) .right").count() == 1);
-    assert_eq!((position(), &lab.state()["time_ms"]), (None, &time_ms), "time has stood still");
-    for (key, step) in [(Key::PageDown, "back"), (Key::Left, "who"), (Key::Right, "back")] {
-        lab.type_keys(key);
-        lab.wait_until(step, || at(step) && is_ready());
-    }
-    assert!(lab.id("present-bar").text().contains("Step 2 of 3"));
+    turn(Key::Down, "1.1.3");
+    turn(Key::PageUp, "1.1.2");
+    lab.find(".in-replay").wait();
+    crate::demonstrations::play(&lab, "who");
+    assert_eq!(
+        (lab.find(".answers .right").count(), &lab.state()["time_ms"]),
+        (1, &time_ms),
+        "time has stood still"
+    );
+    turn(Key::PageDown, "1.2.1");
     assert!(!lab.id("again").exists(), "the election is not replayed again");
     lab.type_keys(Key::Escape);
     lab.wait_until("the page", || lab.find("[data-presenting=false]").count() == 1);

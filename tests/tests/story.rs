@@ -4,23 +4,69 @@ use std::iter::repeat;
 
 use draw::story::{KeyChanges, Moment, Request, describe, draw};
 use draw::{Item, Shape};
+use etcd_lab_tests::course::course;
 use expect_test::expect;
 use lab::{InProcess, Lab};
-use lesson_data::story::{
-    KUBERNETES_SCENE, Place, STORIES, Scene, Subject, key_query, with_console,
+use lesson_data::presentation::{
+    Picture, STORIES, Script, Span, Step, Subject, parse_story_link, story_link, with_console,
 };
+use lesson_data::{Block, Inline};
 use primitives::{Language, MessageKind};
-use session_input::DIRECT_HOST;
+use session_input::{DIRECT_HOST, SessionLog};
 use store_report::PairView;
 use why::Facts;
 use world_view::Frame;
 
-use crate::built_in_scene;
+/// The parts of a presentation, in English.
+pub(crate) fn scripts(id: &str) -> impl Iterator<Item = &'static Script> + use<> {
+    let own = course().presentations.iter().find(|it| it.id == id && it.language == "en");
+    own.expect("a presentation with that id").scripts()
+}
+
+/// A step of a story, with the run that its reader sees.
+struct Scene {
+    step: &'static Step,
+    log: SessionLog,
+    span: Span,
+    subject: Subject,
+    start_ms: u64,
+    end_ms: u64,
+    /// Before and after the experiment.
+    texts: [String; 2],
+}
+
+fn plain(blocks: &[Block]) -> String {
+    Vec::from_iter(blocks.iter().flat_map(Block::prose).map(Inline::plain_text)).join(" ")
+}
+
+fn scenes(story: &str) -> Vec<Scene> {
+    let mut all = Vec::new();
+    for script in scripts(story) {
+        let schedule = script.schedule(false).expect("a story needs no rehearsal");
+        for (step, span) in script.steps.iter().zip(schedule.spans) {
+            let Picture::Story(subject) = step.picture else {
+                panic!("{} has no picture", step.id)
+            };
+            let question = step.prediction.clone().unwrap_or_default().text;
+            let texts = [plain(&[&step.text[..], &question].concat()), plain(&step.after)];
+            let [start_ms, end_ms] = [span.start, span.end].map(|it| it.time_us / 1000);
+            all.push(Scene {
+                step,
+                log: schedule.log.clone(),
+                span,
+                subject,
+                start_ms,
+                end_ms,
+                texts,
+            });
+        }
+    }
+    all
+}
 
 /// A scene's run at a moment.
 fn run_until(scene: &Scene, time_ms: u64) -> InProcess {
-    let setup = scene.run.needs_kubernetes().then(|| built_in_scene(KUBERNETES_SCENE));
-    let log = scene.run.log(setup.as_ref());
+    let log = &scene.log;
     let mut run = InProcess::new(Lab::try_new(log.options.clone()).expect("good options"));
     run.replay(&log.until(log.moment_at(time_ms * 1000)));
     run
@@ -40,7 +86,8 @@ impl Sources {
     fn read(run: &InProcess, scene: &Scene) -> Sources {
         let log = run.lab().log();
         let facts = crate::facts(run, 0);
-        let request = scene.request(run.lab().now()).map(|line| {
+        let request = scene.span.request(&scene.log, run.lab().now()).map(|line| {
+            let line: &'static str = String::leak(line.into());
             let sent =
                 (0..).zip(&log.inputs).find(|(_, it)| it.what.command().as_deref() == Some(line));
             Request::new(
@@ -49,8 +96,9 @@ impl Sources {
                 &facts,
             )
         });
-        let subject = scene.run.subject;
-        let ranges = key_query(subject)
+        let subject = scene.subject;
+        let ranges = subject
+            .key_query()
             .and_then(|it| run.look(&it))
             .into_iter()
             .flat_map(|reply| reply.ranges);
@@ -73,7 +121,9 @@ impl Sources {
 
 /// The scenes of the two stories that draw members.
 fn member_scenes() -> impl Iterator<Item = &'static Scene> {
-    STORIES[..2].iter().flat_map(|story| story.scenes)
+    static SCENES: std::sync::LazyLock<Vec<Scene>> =
+        std::sync::LazyLock::new(|| STORIES[..2].iter().flat_map(|it| scenes(it)).collect());
+    SCENES.iter()
 }
 
 /// Finds the labels that leave the picture, or cover another label or another member.
@@ -147,9 +197,14 @@ fn each_sentence_is_true_of_its_picture() {
                 describe(Sources::at(scene, time_ms).moment(), &Language::ENGLISH)
             );
         }
-        let wrong = (0..scene.options.len()).filter_map(|bet| scene.rebuttal(bet));
-        assert_eq!(wrong.count(), scene.options.len().saturating_sub(1));
-        all.extend(scene.options.get(scene.correct_option).map(|it| format!("    Bet: {it}\n")));
+        if let Some(question) = &scene.step.prediction {
+            let wrong = (0..question.options.len() as u8).filter_map(|bet| question.rebuttal(bet));
+            assert_eq!(wrong.count(), question.options.len() - 1);
+            all += &format!(
+                "    Bet: {}\n",
+                Inline::plain_text(&question.options[usize::from(question.correct_option)])
+            );
+        }
     }
     expect![[r#"
         etcd is a database for small values that must always be there. Let us store a colour, and see what happens when the only server fails.
@@ -225,10 +280,10 @@ fn each_sentence_is_true_of_its_picture() {
 
 #[test]
 fn a_scene_without_a_shell_shows_what_etcdctl_does_after_a_take_over() {
-    for scene in member_scenes().filter(|scene| scene.run.subject == Subject::Values) {
+    for scene in member_scenes().filter(|scene| scene.subject == Subject::Values) {
         let mut direct = run_until(scene, 0);
         let mut typed = run_until(scene, 0);
-        let log = scene.run.log(None);
+        let log = &scene.log;
         for step in 0..=40 {
             let time_us = scene.start_ms * 1000 + (scene.end_ms - scene.start_ms) * 25 * step;
             direct.replay(&log.until(log.moment_at(time_us)));
@@ -253,7 +308,7 @@ fn the_slow_scenes_show_the_messages_that_they_are_about() {
         (7, MessageKind::Append),
         (8, MessageKind::AppendReply),
     ] {
-        let scene = &STORIES[0].scenes[number - 1];
+        let scene = member_scenes().nth(number - 1).expect("a scene");
         let run = run_until(scene, scene.end_ms);
         let frame = run.lab().frame(&run.statuses(), (scene.end_ms - scene.start_ms) * 1000);
         let mut shown = frame.flights.iter().filter(|it| it.sent_us >= scene.start_ms * 1000);
@@ -263,7 +318,7 @@ fn the_slow_scenes_show_the_messages_that_they_are_about() {
 
 #[test]
 fn a_heartbeat_visibly_refills_the_rings_of_the_second_scene() {
-    let scene = &STORIES[0].scenes[1];
+    let scene = member_scenes().nth(1).expect("a scene");
     let elapsed = |time_ms| {
         let followers = Sources::at(scene, time_ms).frame.members.split_off(1);
         Vec::from_iter(
@@ -278,7 +333,7 @@ fn a_heartbeat_visibly_refills_the_rings_of_the_second_scene() {
 #[test]
 fn a_running_scene_says_what_has_just_happened() {
     let mut all = String::new();
-    for (number, scene) in (1..).zip(member_scenes()).filter(|it| !it.1.run.needs_kubernetes()) {
+    for (number, scene) in (1..).zip(member_scenes()).filter(|it| !it.1.log.options.kubernetes) {
         let step_ms = (scene.end_ms - scene.start_ms).div_ceil(40) as usize;
         let news = (scene.start_ms..=scene.end_ms).step_by(step_ms).filter_map(|time_ms| {
             why::narrate(&crate::facts(&run_until(scene, time_ms), 0), scene.start_ms * 1000)
@@ -307,8 +362,8 @@ fn a_running_scene_says_what_has_just_happened() {
 
 #[test]
 fn each_sentence_about_the_registry_is_true_of_its_keys() {
-    let scenes = STORIES[2].scenes;
-    let log = scenes[0].run.log(Some(&built_in_scene(KUBERNETES_SCENE)));
+    let scenes = &scenes(STORIES[2]);
+    let log = &scenes[0].log;
     let mut run = run_until(&scenes[0], scenes[0].start_ms);
     let mut inputs = log.inputs.iter().filter(|it| it.time_us > 0).peekable();
     let mut read_at = |scene: &Scene, time_ms: u64| {
@@ -322,10 +377,11 @@ fn each_sentence_about_the_registry_is_true_of_its_keys() {
     let mut all = String::new();
     for scene in scenes {
         let [before, after] = [scene.start_ms, scene.end_ms].map(|time_ms| read_at(scene, time_ms));
-        let changes = KeyChanges::new(scene, &before.pairs, &after.pairs);
+        let request = scene.span.request(log, 0);
+        let changes = KeyChanges::new(request.is_some(), &before.pairs, &after.pairs);
         let zoom = changes.draw((1000.0, 500.0), &Language::ENGLISH).zoom;
         let boxes = zoom.iter().flat_map(|it| &it.boxes).map(|it| it.object.state.as_str());
-        if let Some(line) = scene.request(0).filter(|it| it.contains('$')) {
+        if let Some(line) = request.filter(|it| it.contains('$')) {
             let line = changes.expand(line);
             let key = line.replace("kubectl delete pod/", "/registry/pods/default/");
             assert!(before.keys.contains(&key) && !after.keys.contains(&key), "{line}");
@@ -379,12 +435,11 @@ fn each_sentence_about_the_registry_is_true_of_its_keys() {
 
 #[test]
 fn every_scene_has_a_link() {
-    for (story, scenes) in STORIES.iter().map(|it| it.scenes).enumerate() {
-        for place in (0..scenes.len()).map(|scene| Place { story, scene }) {
-            assert_eq!(Place::parse(&place.link()), Some(place));
+    for story in STORIES {
+        for at in 0..scenes(story).len() {
+            assert_eq!(parse_story_link(&story_link(story, at)), Some((story, at)));
         }
     }
-    assert_eq!(Place::parse("membership"), Some(Place { story: 1, scene: 0 }));
-    assert_eq!(Place::parse("99"), Some(Place { story: 0, scene: 8 }));
-    assert_eq!(["0", "x", "registry-0", "registry2", "-1", ""].map(Place::parse), [None; 6]);
+    assert_eq!(parse_story_link("membership"), Some((STORIES[1], 0)));
+    assert_eq!(["0", "x", "registry-0", "registry2", "-1", ""].map(parse_story_link), [None; 6]);
 }

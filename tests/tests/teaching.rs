@@ -1,6 +1,6 @@
 //! Browser tests of assignments, their results and the presenter window.
 
-use etcd_lab_tests::browser::{Key, LabPage};
+use etcd_lab_tests::browser::LabPage;
 use etcd_lab_tests::locator::testid;
 use etcd_lab_tests::user::enter_ok;
 use etcd_lab_tests::user::{choose_file, download};
@@ -52,12 +52,8 @@ fn an_assignment_counts_only_unaided_work_within_its_time() {
     open_step("put");
     let help = ["lesson-hint", "lesson-show", "lesson-skip", "lesson-print"].map(testid).join(", ");
     assert_eq!(lab.find(format!("{help}, .handout .solutions")).count(), 0);
-    lab.id("present").click();
-    lab.id("present-bar").wait();
-    lab.type_keys(Key::Right);
-    lab.type_keys(Key::Escape);
-    lab.find("[data-presenting=false]").wait();
-    // The presenter's key would have made this a step with help.
+    // Slides would show the solutions.
+    assert_eq!(lab.find("[data-testid=present], [data-testid=lesson-present]").count(), 0);
     enter_ok(&lab, "etcdctl put name Alice");
     crate::lessons::next_step(&lab);
     open_step("get");
@@ -212,6 +208,7 @@ fn the_presenter_window_drives_the_lesson_and_a_blocked_one_is_reported() {
     lab.open("?lesson=v1");
     lab.find("[data-step=put] [data-met=false]").wait();
     lab.id("present").click();
+    crate::demonstrations::shown_slide(&lab);
     lab.eval("window.realOpen = window.open; window.open = () => null");
     lab.id("presenter-button").click();
     lab.find(".banner .notice").wait();
@@ -223,10 +220,14 @@ fn the_presenter_window_drives_the_lesson_and_a_blocked_one_is_reported() {
         lab.wait_until(text, || lab.eval(&format!("return {}?.textContent", find(testid))) == text);
     };
     wait_for_text("presenter-solution", "etcdctl put name Alice");
-    wait_for_text("presenter-next", "Next: run the solution");
-    let press = format!("const it = {}; it.click(); return it.textContent", find("presenter-next"));
-    lab.wait_until("the step's last slide", || lab.eval(&press) == "Next: go to the next step");
-    lab.find("[data-lesson=v1][data-step=get]").wait();
+    assert!(
+        lab.eval(&format!("return /^\\d+:\\d\\d/.test({}.textContent)", find("presenter-clock")))
+            == true
+    );
+    lab.wait_until("the next step", || {
+        let is_there = crate::demonstrations::shown_slide(&lab).1 == "get";
+        is_there || lab.eval(&format!("{}.click(); return false", find("presenter-next"))) == true
+    });
     wait_for_text("presenter-solution", "etcdctl get name");
     assert_eq!(lab.eval("return typeof second.etcdlab"), "undefined");
     lab.reload();

@@ -439,8 +439,8 @@ fn a_lease_gains_the_jump_that_timetolive_shows_across_a_change_of_leader() {
         session.ask(&format!("sleep {}; {renewal}", seed * 9));
         let expiry_s = |session: &mut Session| {
             let answer = session.ask("etcdctl lease timetolive $id -w json");
-            let answer: serde_json::Value = serde_json::from_str(&answer).expect("JSON");
-            answer["ttl"].as_i64().expect("a TTL") + (session.run.lab.now() / 1_000_000) as i64
+            let answer: serde_json::Value = serde_json::from_str(&answer.1).expect("JSON");
+            answer["ttl"].as_i64().expect("a TTL") + (session.run.lab().now() / 1_000_000) as i64
         };
         let before_s = expiry_s(&mut session);
         session.ask("lab kill leader; sleep 4; lab start m1; lab start m2; lab start m3; sleep 1");

@@ -51,7 +51,7 @@ pub(super) const TERMINALS: [(&str, &[&str], &str); 8] = [
     ("true", &["registry-map"], "registry-open"),
     (
         "etcdctl put colour red",
-        &["share-button", "demonstration-make", "demonstration-ask"],
+        &["share-button", "demonstration-make", "demonstration-select", "demonstration-ask"],
         "demonstration-question",
     ),
 ];

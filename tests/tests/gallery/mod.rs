@@ -100,6 +100,11 @@ fn open_session(lab: &LabPage, case: &Case) {
     if case.place.has_lesson() {
         lab.find("[data-testid=lesson-skip]:enabled").wait();
     }
+    // Slides have a cluster of their own, on which the commands are an aside.
+    if case.place == Place::PresentedLesson {
+        press(lab, "present");
+        crate::demonstrations::shown_slide(lab);
+    }
     wait_for_elected(lab);
 
     let line = match case.cluster {
@@ -110,7 +115,7 @@ fn open_session(lab: &LabPage, case: &Case) {
     assert_eq!(status, 0, "{query}: {output}");
     // The next command ends the replay. Kubernetes' views have a Why? button only after a failure.
     lab.exec_api(if case.cluster == KUBERNETES { "kubectl get pod absent" } else { "true" });
-    if case.place.is_presented() {
+    if case.place == Place::Presenting {
         press(lab, "present");
     }
     // A playground has the tab `/registry`, unless it is embedded.

@@ -48,7 +48,7 @@ pub(super) fn start(seed: u64, random: &mut SplitMix64) -> Action {
         7 => format!("exam={}&seed=1", pick(&catalogue.exams, random).id),
         10 => format!("puzzle={}", pick(&catalogue.puzzles, random).id),
         11 => pick(&["story=1", "story=registry", "logs=1,2/1/1,3"], random).to_string(),
-        13 => format!("lesson=c{}&present", 1 + random.below(9)),
+        13 => format!("lesson=c{}&present", 1 + random.below(12)),
         14 => "practice".into(),
         _ => "language=en".into(),
     };

@@ -6,7 +6,7 @@ use super::learner::assignment::AssignmentEvent;
 use super::lesson::update::LessonEvent;
 use super::link::Link;
 use super::puzzle::update::PuzzleEvent;
-use super::story::update::StoryEvent;
+use super::slides::update::SlidesEvent;
 use frame::FromLab;
 use frame::session::Event;
 use host_query::StepEvaluation;
@@ -95,7 +95,7 @@ pub(crate) enum ActivityEvent {
     Session(SessionEvent),
     Lesson(LessonEvent),
     Drill(DrillEvent),
-    Story(StoryEvent),
+    Slides(SlidesEvent),
     Puzzle(PuzzleEvent),
     Learner(LearnerEvent),
     Assignment(AssignmentEvent),
@@ -127,7 +127,7 @@ activity_event_from!(
     Session(SessionEvent),
     Lesson(LessonEvent),
     Drill(DrillEvent),
-    Story(StoryEvent),
+    Slides(SlidesEvent),
     Puzzle(PuzzleEvent),
     Assignment(AssignmentEvent),
     Why(Question)

@@ -10,8 +10,8 @@ use super::lesson::exam::update::ExamEvent;
 use super::lesson::update::LessonEvent;
 use super::link::Link;
 use super::puzzle::update::PuzzleEvent;
+use super::slides::update::SlidesEvent;
 use super::state::State;
-use super::story::update::StoryEvent;
 use super::workbench::Event;
 use super::workbench::library::Resource;
 use super::workbench::page::{Dialog, PageEvent};
@@ -112,7 +112,7 @@ message_from!(
         LessonEvent,
         ExamEvent,
         DrillEvent,
-        StoryEvent,
+        SlidesEvent,
         PuzzleEvent,
         LearnerEvent,
         AssignmentEvent

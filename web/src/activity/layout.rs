@@ -7,6 +7,7 @@ use super::state::State;
 use crate::activity::screen::{Screen, Stage};
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::browser::site::Embed;
+use crate::session::params::Source;
 use crate::session::section::Place;
 use crate::session::state::Subjects;
 use crate::views::{Height, KeyParts, Share, Tab, View};
@@ -14,9 +15,26 @@ use lesson_data::library::Category;
 use session_input::SessionInput;
 
 impl State {
-    /// Whether the guide is the editor of demonstrations, which belongs to the playground.
+    /// Whether the guide is the editor of demonstrations, beside the playground or a draft's slide.
     pub(crate) fn shows_demonstration_editor(&self) -> bool {
-        self.page.demonstration_editor.is_some() && !self.has_steps() && !self.page.is_presenting
+        let is_draft = self.slides().is_some_and(|it| matches!(it.link.source, Source::Draft(_)));
+        self.page.editor.is_some()
+            && !self.page.is_presenting
+            && (is_draft || self.activity.is_playground())
+    }
+
+    /// Whether the stage is a slide that can be edited.
+    pub(crate) fn is_editing_slide(&self) -> bool {
+        self.shows_demonstration_editor() && self.slides().is_some()
+    }
+
+    pub(crate) fn has_slides(&self) -> bool {
+        self.slides().is_some()
+    }
+
+    /// Slides would show the solutions of an assigned lesson, and have their own way out.
+    pub(crate) fn can_present(&self) -> bool {
+        self.lesson().is_none_or(|it| it.assigned_item().is_none()) && self.slides().is_none()
     }
 
     /// Whether a lesson or a drill says what to do.
@@ -34,9 +52,10 @@ impl State {
             )
         };
         let has_board = self.session.is_manual() || self.puzzle().is_some();
-        match self.activity {
+        match &self.activity {
             _ if self.page.library.is_open() => Page::Panes,
-            Activity::Story(_) => Page::Own,
+            Activity::Slides(slides) if slides.is_read(self) => Page::Own,
+            Activity::Slides(_) => Page::Panes,
             _ if has_board && self.session.board.is_chosen.unwrap_or_else(|| !was_typed()) => {
                 Page::Board
             }
@@ -51,7 +70,8 @@ impl State {
             (_, Activity::Lesson(lesson)) => lesson.section().place(),
             (_, Activity::Puzzle(puzzle)) if puzzle.is_teachers() => Place::Teach,
             (_, Activity::Puzzle(_) | Activity::Drill(_)) => Place::Practice,
-            (_, Activity::Playground | Activity::Story(_)) => Place::Playground,
+            (_, Activity::Slides(_)) => Place::Teach,
+            (_, Activity::Playground) => Place::Playground,
         }
     }
 
@@ -60,6 +80,7 @@ impl State {
         match &self.activity {
             Activity::Drill(drill) => drill.screen(self),
             Activity::Lesson(lesson) => lesson.screen(self),
+            Activity::Slides(slides) => slides.screen(self),
             _ if self.shows_demonstration_editor() => Screen {
                 has_guide_pane: true,
                 has_guide: true,
@@ -97,7 +118,7 @@ impl State {
 
     /// Reset step and Show me make branches too. A learner sees them only after using the timeline.
     pub(crate) fn shows_branches(&self) -> bool {
-        self.lesson().is_none()
+        !matches!(self.activity, Activity::Lesson(_) | Activity::Slides(_))
             || self.session.timeline.has_travelled
             || self.session.timeline.comparison.is_some()
     }
@@ -113,7 +134,8 @@ impl State {
 
     /// Whether the stage is only a headline and a view, beside the pane that a small screen is about.
     pub(crate) fn has_compact_stage(&self) -> bool {
-        (self.has_small_screen() && self.page.pane != Pane::Cluster) || Embed::is_single_pane()
+        (self.has_small_screen() && self.page.pane != Pane::Cluster && self.slides().is_none())
+            || Embed::is_single_pane()
     }
 
     /// The share of the stage that the detail tab has, if one is shown.
@@ -122,6 +144,7 @@ impl State {
             !self.has_compact_stage() && self.offers_tab(*it) && !self.waits_for_bet(*it)
         })?;
         let is_cramped = self.page.is_presenting
+            || self.slides().is_some()
             || self.has_small_screen()
             || tab == Tab::Members
             || self.session.has_machines();
@@ -154,7 +177,6 @@ impl State {
     fn waits_for_bet(&self, tab: Tab) -> bool {
         tab.is_diagnosis()
             && self.session.subjects.is_scripted
-            && !self.page.is_presenting
             && self.lesson().is_some_and(|it| it.awaits_bet())
     }
 
@@ -211,6 +233,7 @@ impl State {
     pub(crate) fn offers_registry(&self) -> bool {
         self.available_views().is_empty()
             && !self.has_steps()
+            && self.slides().is_none()
             // The embedding page has chosen the cluster, and its script relies on it.
             && Embed::get().is_none()
     }

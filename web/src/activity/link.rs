@@ -1,7 +1,7 @@
 //! The address of an activity. Pure.
 
-use crate::session::params::{LessonLink, Params};
-use lesson_data::story::Place;
+use crate::session::params::{Entry, LessonLink, Params, SlidesLink, Source};
+use lesson_data::presentation::STORIES;
 use practice::Reference;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -9,7 +9,7 @@ pub(crate) enum Link {
     Playground,
     Lesson(LessonLink),
     Drill(DrillLink),
-    Story(Place),
+    Slides(SlidesLink),
     Puzzle(String),
 }
 
@@ -31,6 +31,18 @@ impl Link {
         Link::Lesson(LessonLink { lesson: id.into(), step: None })
     }
 
+    pub(crate) fn slides(source: Source) -> Link {
+        Link::Slides(SlidesLink::new(source))
+    }
+
+    /// The story with this index.
+    pub(crate) fn story(at: usize) -> Link {
+        Link::Slides(SlidesLink {
+            entry: Some(Entry::Number(0)),
+            ..SlidesLink::new(Source::Story(STORIES[at]))
+        })
+    }
+
     pub(crate) fn incident(id: String, seed: u64) -> Link {
         Link::lesson(Reference::Incident { id, seed }.to_string())
     }
@@ -45,10 +57,10 @@ impl Link {
     }
 
     pub(crate) fn from_params(params: &Params) -> Link {
-        let Params { story, puzzle, lesson, drill, is_in_set, .. } = params.clone();
+        let Params { slides, puzzle, lesson, drill, is_in_set, .. } = params.clone();
         let seed = params.options.seed;
-        match (story, puzzle, lesson, drill.filter(|id| id != LINEARIZABILITY)) {
-            (Some(place), ..) => Link::Story(place),
+        match (slides, puzzle, lesson, drill.filter(|id| id != LINEARIZABILITY)) {
+            (Some(link), ..) => Link::Slides(link),
             (_, Some(id), ..) => Link::Puzzle(id),
             (.., Some(link), _) => Link::Lesson(link),
             (.., id @ Some(_)) => Link::Drill(DrillLink { id, seed, topic: None, is_in_set }),
@@ -64,7 +76,7 @@ impl Link {
                 .drill
                 .clone()
                 .filter(|id| id == LINEARIZABILITY && *self == Link::Playground),
-            story: None,
+            slides: None,
             puzzle: None,
             section: None,
             is_in_set: false,
@@ -76,7 +88,7 @@ impl Link {
             Link::Drill(DrillLink { id, seed, is_in_set, .. }) => {
                 (params.drill, params.options.seed, params.is_in_set) = (id, seed, is_in_set)
             }
-            Link::Story(place) => params.story = Some(place),
+            Link::Slides(link) => params.slides = Some(link),
             Link::Puzzle(id) => params.puzzle = Some(id),
         }
         params

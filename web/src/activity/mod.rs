@@ -1,4 +1,4 @@
-//! The activities: the playground, lessons with their incidents and exams, drills, puzzles and the story.
+//! The activities: the playground, lessons with their incidents and exams, drills, puzzles and slides.
 //!
 //! Each has a directory with its state, its rules and its guide. It sees the [`workbench`] and its own
 //! state, never the app or another activity. Its rules answer with [`update::Effect`]s, and its
@@ -19,8 +19,8 @@ mod report;
 pub(crate) mod rules;
 pub(crate) mod screen;
 pub(crate) mod slide;
+pub(crate) mod slides;
 pub(crate) mod state;
-pub(crate) mod story;
 pub(crate) mod update;
 pub(crate) mod view;
 pub(crate) mod workbench;
@@ -30,8 +30,8 @@ use learner::Learner;
 use lesson::LessonState;
 use link::Link;
 use puzzle::update::PuzzleState;
+use slides::Slides;
 use std::rc::Rc;
-use story::Story;
 
 /// The owner of a session, with its state.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -41,7 +41,8 @@ pub(crate) enum Activity {
     /// Also an incident or an exam's task, each of which runs as a lesson with one step.
     Lesson(Rc<LessonState>),
     Drill(Rc<DrillState>),
-    Story(Story),
+    /// A presentation, a story or a classic scene.
+    Slides(Rc<Slides>),
     Puzzle(PuzzleState),
 }
 
@@ -52,7 +53,7 @@ impl Activity {
             Link::Playground => Activity::Playground,
             Link::Lesson(link) => Activity::Lesson(Rc::new(LessonState::new(link))),
             Link::Drill(link) => Activity::Drill(Rc::new(DrillState::new(link))),
-            Link::Story(place) => Activity::Story(Story { place, ..Story::default() }),
+            Link::Slides(link) => Activity::Slides(Rc::new(Slides::new(link))),
             Link::Puzzle(id) => Activity::Puzzle(PuzzleState::new(id)),
         }
     }
@@ -63,7 +64,7 @@ impl Activity {
             Activity::Playground => Link::Playground,
             Activity::Lesson(lesson) => Link::Lesson(lesson.shown_link()),
             Activity::Drill(drill) => Link::Drill(drill.link.clone()),
-            Activity::Story(story) => Link::Story(story.place),
+            Activity::Slides(slides) => Link::Slides(slides.shown_link()),
             Activity::Puzzle(puzzle) => Link::Puzzle(puzzle.id.clone()),
         }
     }
@@ -75,7 +76,7 @@ impl Activity {
             (Activity::Drill(drill), Link::Drill(link)) => {
                 link.id.is_some() && (&drill.link.id, drill.link.seed) == (&link.id, link.seed)
             }
-            (Activity::Story(_), Link::Story(_)) => true,
+            (Activity::Slides(slides), Link::Slides(link)) => slides.link.source == link.source,
             _ => self.link() == *link,
         }
     }

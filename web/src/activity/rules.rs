@@ -5,7 +5,8 @@ use super::state::State;
 use super::update::{Effect, Environment, Update};
 use super::workbench::Event;
 use super::workbench::layout::Pane;
-use super::{Activity, drill, explanation, learner, lesson, puzzle, story};
+use super::{Activity, drill, explanation, learner, lesson, puzzle, slides};
+use std::rc::Rc;
 
 pub(crate) fn update(
     state: &mut State,
@@ -38,7 +39,9 @@ pub(crate) fn update(
         }
         (event, Activity::Lesson(own)) => lesson::update::handle(&mut page.with(own), event),
         (event, Activity::Drill(own)) => drill::update::handle(&mut page.with(own), event),
-        (event, Activity::Story(own)) => story::update::handle(&mut page.with(own), event),
+        (event, Activity::Slides(own)) => {
+            slides::update::handle(&mut page.with(Rc::make_mut(own)), event)
+        }
         (event, Activity::Puzzle(own)) => puzzle::update::handle(&mut page.with(own), event),
         (_, Activity::Playground) => {}
     }

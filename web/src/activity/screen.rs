@@ -6,6 +6,7 @@ use super::workbench::layout::Layout;
 use crate::browser::language::say;
 use crate::views::Height;
 use host_query::{Offer, OtherCluster, Tip};
+use lesson_data::HighlightTarget;
 use session_input::Action;
 use std::rc::Rc;
 
@@ -87,7 +88,28 @@ pub(crate) struct Controls {
     pub(crate) hides_faults: bool,
 }
 
+/// The value of [`Screen::spots`].
+pub(crate) fn spot_tokens(highlights: &[HighlightTarget]) -> String {
+    let word = |spot: &HighlightTarget| match spot {
+        HighlightTarget::Leader => "leader".into(),
+        HighlightTarget::Member(name) => format!("member-{name}"),
+        HighlightTarget::Link(from, to) => format!("member-{from} member-{to}"),
+        HighlightTarget::Clock => "clock".into(),
+        _ => String::new(),
+    };
+    Vec::from_iter(highlights.iter().map(word)).join(" ")
+}
+
 impl Controls {
+    #[must_use]
+    pub(crate) fn with_highlights(self, highlights: &[HighlightTarget]) -> Controls {
+        Controls {
+            needs_quorum: highlights.contains(&HighlightTarget::Quorum),
+            needs_logs: highlights.contains(&HighlightTarget::Log),
+            ..self
+        }
+    }
+
     /// Whether the text names a label, which a lesson without a translation does in English.
     pub(crate) fn names(&self, english: &'static str) -> bool {
         self.names_text(english) || self.names_text(&say(english))

@@ -1,103 +1,91 @@
-//! The parts of the slide that a presentation shows. Pure.
+//! The parts of the slide that the page shows. Pure.
 
-use super::lesson::slides::{Slide, has_picture};
-use super::lesson::{LessonState, Phase, timed};
+use super::slides::Slides;
 use super::state::State;
 use super::workbench::layout::Pane;
-use crate::terminal::console::transcript::{Page, pages_of_commands};
-use std::rc::Rc;
+use lesson_data::presentation::Picture;
 
-/// An output's share of the width, beside the picture or beside an answer.
-const BESIDE_PERCENT: usize = 60;
-
-/// What a slide shows besides its sentence.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Parts {
-    /// The step's title. A replay and a view's player have their own sentences.
-    pub(crate) title: Option<String>,
-    pub(crate) output: Option<Page>,
-    /// The question, the quiz or the summary.
-    pub(crate) has_guide: bool,
+    /// The slide has a sentence, in place of the view's own.
+    pub(crate) has_title: bool,
+    /// The stage's view.
     pub(crate) has_picture: bool,
+    /// A picture that is no part of the stage, an image or a QR code.
+    pub(crate) has_figure: bool,
+    pub(crate) has_output: bool,
+    /// A question, or a text that is more than a remark.
+    pub(crate) has_words: bool,
+    /// The guide of an incident or a drill.
+    pub(crate) has_guide: bool,
     /// The presenter is typing.
     pub(crate) has_terminal: bool,
+    /// The messages that are on their way are not the slide's subject.
+    pub(crate) hides_traffic: bool,
 }
 
 impl State {
-    /// The lesson, if its open step is shown as slides.
-    pub(crate) fn presented_lesson(&self) -> Option<&Rc<LessonState>> {
-        self.lesson().filter(|it| it.is_presented(self))
-    }
-
-    pub(crate) fn has_lesson_slides(&self) -> bool {
-        self.presented_lesson().is_some()
-    }
-
-    /// On a large screen, a presentation shows slides. A small one keeps its panes.
+    /// Without a script, a small screen keeps its panes while it presents.
     pub(crate) fn slide(&self) -> Option<Parts> {
-        (self.page.is_presenting && !self.has_small_screen()).then(|| Parts::of(self))
+        let has_terminal = self.page.pane == Pane::Console && self.page.is_presenting;
+        match self.slides() {
+            _ if self.page.library.is_open() => None,
+            Some(slides) => (!slides.is_read(self)).then(|| self.parts_of(slides, has_terminal)),
+            None if self.page.is_presenting && !self.has_small_screen() => {
+                let has_guide = self.screen().has_guide && !has_terminal;
+                Some(Parts { has_picture: true, has_terminal, has_guide, ..Parts::default() })
+            }
+            None => None,
+        }
+    }
+
+    fn parts_of(&self, slides: &Slides, has_terminal: bool) -> Parts {
+        let Some((slide, step)) = slides.slide().zip(slides.step()) else {
+            return Parts { has_title: true, ..Parts::default() };
+        };
+        let is_staged = step.picture == Picture::Stage;
+        if slides.is_aside(self) || self.session.is_explaining() {
+            let has_figure = step.picture == Picture::Board;
+            let has_picture = !has_figure && slides.is_set_up;
+            return Parts {
+                has_picture,
+                has_figure,
+                has_terminal,
+                has_title: has_figure,
+                ..Parts::default()
+            };
+        }
+
+        let has_image = step.image.is_some() || !step.link.is_empty();
+        let has_picture = slide.has_picture && is_staged && !has_image;
+        let has_figure = (slide.has_picture && !is_staged) || has_image;
+        // Beside a story's picture, the text is a remark below the sentence.
+        let has_text = slide.prose.is_some() && !step.picture.has_remarks();
+        let is_empty = slide.blocks(step).is_empty()
+            && (has_picture || has_figure)
+            && !self.is_editing_slide();
+        Parts {
+            has_title: slide.title.is_some(),
+            has_picture: has_picture && slides.is_set_up,
+            has_figure,
+            has_output: slide.output.is_some(),
+            has_words: slide.has_question || (has_text && !is_empty),
+            hides_traffic: slide.told.is_none(),
+            ..Parts::default()
+        }
     }
 }
 
 impl Parts {
-    pub(crate) fn of(state: &State) -> Parts {
-        let has_terminal = state.page.pane == Pane::Console;
-        let picture = Parts { has_picture: !has_terminal, has_terminal, ..Parts::default() };
-        let Some((learning, lesson)) =
-            state.presented_lesson().and_then(|it| Some((it, it.lesson.as_ref()?)))
-        else {
-            return Parts { has_guide: state.screen().has_guide, ..picture };
-        };
-        let run = learning.run_to_render();
-        let Some(step) = lesson.steps.get(run.step_index) else {
-            return Parts { has_guide: !has_terminal, has_picture: false, ..picture };
-        };
-
-        let title = Some(step.title.clone());
-        let is_ready = matches!(run.phase, Phase::Open | Phase::Passed);
-        let slide = if is_ready { learning.slide(state) } else { Slide::Opening };
-        let pages = learning.output_pages(state);
-        let asks = step.prediction.is_some() && is_ready;
-        // The other views need the whole slide.
-        let has_diagram = has_picture(step) && state.shows_diagram() && state.page.tab.is_none();
-        let whole = |page: Option<&Page>| {
-            let output = page.and_then(|it| it.fitted(100).or(Some(it.clone())));
-            Parts { title: title.clone(), output, ..Parts::default() }
-        };
-        match slide {
-            _ if matches!(run.phase, Phase::Failed(_)) => {
-                Parts { title, has_guide: true, ..picture }
-            }
-            _ if has_terminal || state.session.is_explaining() => Parts { title, ..picture },
-            Slide::Replay(_) | Slide::Player | Slide::Picture => picture,
-            Slide::Output(at) => {
-                let is_ring = has_diagram && state.session.params.options.machines.is_empty();
-                let unwrapped =
-                    |it: &Page| it.fitted(BESIDE_PERCENT).filter(|own| own.rows == it.rows);
-                match pages.get(at).filter(|_| is_ring).and_then(unwrapped) {
-                    None => whole(pages.get(at)),
-                    output => Parts { title, output, ..picture },
-                }
-            }
-            Slide::Opening | Slide::Conclusion if asks => {
-                let output = pages.last().filter(|_| slide == Slide::Conclusion && !has_diagram);
-                let output = output.and_then(|it| it.fitted(BESIDE_PERCENT));
-                Parts { title, output, has_guide: true, has_picture: has_diagram, ..picture }
-            }
-            Slide::Opening if is_ready && !has_picture(step) => {
-                whole(pages_of_commands(&timed::shown_solution(step)).first())
-            }
-            Slide::Opening | Slide::Outcome | Slide::Conclusion => Parts { title, ..picture },
-        }
-    }
-
     /// The value of `data-slide`.
     pub(crate) fn names(&self) -> String {
         let parts = [
-            ("title", self.title.is_some()),
-            ("output", self.output.is_some()),
-            ("guide", self.has_guide),
+            ("title", self.has_title),
             ("picture", self.has_picture),
+            ("figure", self.has_figure),
+            ("output", self.has_output),
+            ("words", self.has_words),
+            ("guide", self.has_guide),
             ("terminal", self.has_terminal),
         ];
         Vec::from_iter(parts.into_iter().filter(|it| it.1).map(|it| it.0)).join(" ")

@@ -62,6 +62,10 @@ impl State {
         if let Activity::Drill(drill) = &self.activity { Some(drill) } else { None }
     }
 
+    pub(crate) fn slides(&self) -> Option<&Rc<super::slides::Slides>> {
+        if let Activity::Slides(slides) = &self.activity { Some(slides) } else { None }
+    }
+
     pub(crate) fn puzzle(&self) -> Option<&PuzzleState> {
         if let Activity::Puzzle(puzzle) = &self.activity { Some(puzzle) } else { None }
     }
@@ -119,7 +123,9 @@ impl State {
     pub(crate) fn with_page_state(mut self, other: &State) -> State {
         self.page = other.page.clone();
         if !self.activity.has_kind_of(&other.activity) {
-            let PageState { pane, tab, .. } = &mut self.page;
+            let PageState { pane, tab, is_presenting, .. } = &mut self.page;
+            *is_presenting &= other.slides().is_none();
+            tab.take_if(|_| other.slides().is_some());
             *pane = if *pane == Pane::Lesson { Pane::Cluster } else { *pane };
             tab.take_if(|_| other.drill().is_some_and(|it| it.link.is_in_set));
         }
@@ -151,14 +157,14 @@ impl State {
             Activity::Lesson(it) => is_at_rest && !it.run.is_recorded && !it.is_grading(),
             Activity::Drill(it) => is_at_rest && matches!(it.phase, Phase::Open | Phase::Passed),
             // Its link starts it again.
-            Activity::Story(_) => false,
+            Activity::Slides(_) => false,
         };
         is_able && !self.session.is_waiting && self.session.fatal.is_none()
     }
 
-    /// Whether the session is the user's own: not the story, and not a copy for Show me.
+    /// Whether the session is the user's own: not that of slides, and not a copy for Show me.
     pub(crate) fn is_own_session(&self) -> bool {
-        !matches!(self.activity, Activity::Story(_)) && !self.is_showing_solution()
+        self.slides().is_none() && !self.is_showing_solution()
     }
 
     /// The cluster of a finished drill is not work.
@@ -180,6 +186,7 @@ impl State {
         match &self.activity {
             _ if session.fatal.is_some() => None,
             Activity::Lesson(lesson) => lesson.setup_progress(session.ready),
+            Activity::Slides(slides) => slides.setup_progress(),
             Activity::Drill(drill) if drill.phase == Phase::Preparing => {
                 let done = usize::from(!session.is_waiting) + usize::from(session.ready);
                 Some(SetupProgress { stage: 1, stages: 1, done, total: 3 })
@@ -193,6 +200,7 @@ impl State {
         match &self.activity {
             Activity::Lesson(lesson) => lesson.active_run().is_fast,
             Activity::Drill(drill) => drill.setup_call.is_some(),
+            Activity::Slides(slides) => slides.wants_lock_step(),
             _ => false,
         }
     }
@@ -261,6 +269,7 @@ impl State {
             texts.extend(step.solution.iter().map(String::as_str));
             steps.push(&step.step);
         }
+        texts.extend(self.slides().iter().flat_map(|it| it.commands()));
         texts.extend(steps.iter().flat_map(|it| &it.goals).map(|goal| goal.check.as_str()));
         texts
     }

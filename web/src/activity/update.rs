@@ -77,6 +77,8 @@ pub(crate) enum Effect {
     Load(Resource, ActivityEvent),
     /// Downloads a file that an index names.
     Fetch(String, Rc<dyn Fn(Result<Vec<u8>, String>) -> ActivityEvent>),
+    /// Finds out what the slides of a rehearsed step show, with code that is loaded on demand.
+    Describe(Box<super::slides::rehearsal::Subject>),
     /// Sends the event if the user agrees.
     Confirm(String, ActivityEvent),
     /// Lets the store delete the uploads of a deleted session, whose text this is.

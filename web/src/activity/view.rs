@@ -20,8 +20,8 @@ use crate::activity::lesson::view::end::FinishedChapter;
 use crate::activity::lesson::view::{LessonPane, Props as LessonProps};
 use crate::activity::lesson::{Phase, incident};
 use crate::activity::screen::Stage;
+use crate::activity::slides::reader::render_reader;
 use crate::activity::state::State;
-use crate::activity::story::view::render_story;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::Dialog;
 use crate::browser::today;
@@ -52,9 +52,26 @@ pub(crate) fn render_step_bar(page: ActivityHandle, state: &State) -> Html {
 }
 
 pub(crate) fn render_handout(page: ActivityHandle, state: &State) -> Html {
+    if let Some(deck) = state.slides().and_then(|it| it.deck.clone()) {
+        return html! { <DeckHandout {page} deck={ByIdentity(deck)} /> };
+    }
     // A scenario's handout would print its solution.
     let learning = state.lesson().filter(|it| it.allows_help() && it.is_guiding());
     html! { <Handout {page} lesson={learning.and_then(|it| it.lesson.clone())} /> }
+}
+
+#[derive(Properties, PartialEq)]
+struct DeckProps {
+    page: ActivityHandle,
+    deck: ByIdentity<super::slides::deck::Deck>,
+}
+
+/// The handout of a presentation is that of a lesson with all its steps.
+#[component]
+fn DeckHandout(DeckProps { page, deck }: &DeckProps) -> Html {
+    let steps = deck.steps().map(|it| it.1.lesson_step.clone()).collect();
+    let lesson = lesson_data::Lesson { title: deck.title.clone(), steps, ..Default::default() };
+    html! { <Handout page={page.clone()} lesson={Some(Rc::new(lesson))} is_of_slides=true /> }
 }
 
 pub(crate) fn render_linearizability(page: ActivityHandle, state: &State) -> Html {
@@ -84,7 +101,6 @@ fn render_lesson_pane(page: &ActivityHandle, state: &State, learning: &Rc<Lesson
         is_blocked: state.session.frame.held
             && !learning.active_run().is_playing_script()
             && state.session.frame.hosts.iter().any(|host| host.busy),
-        is_presenting: state.page.is_presenting,
         slide: state.slide().map(|it| it.names()),
         has_left_script: learning.has_left_script(state),
         is_small: state.has_small_screen(),
@@ -161,10 +177,8 @@ fn render_path_choices(page: &ActivityHandle, state: &State) -> Vec<Html> {
 
 /// The activity that has the whole window, if there is one.
 pub(crate) fn render_own_page(page: &ActivityHandle, state: &State, language_select: Html) -> Html {
-    let (Activity::Story(story), Page::Own) = (&state.activity, state.main_page()) else {
+    let (Activity::Slides(slides), Page::Own) = (&state.activity, state.main_page()) else {
         return html! { <span hidden=true /> };
     };
-    let index = state.page.library.known_index();
-    let paths = render_path_choices(page, state);
-    render_story(page.clone(), state, *story, index.as_deref(), language_select, paths)
+    render_reader(page, state, slides, language_select, render_path_choices(page, state))
 }

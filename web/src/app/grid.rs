@@ -80,6 +80,8 @@ pub(crate) struct Needs {
     pub(crate) pane: Pane,
     pub(crate) has_guide: bool,
     pub(crate) is_presenting: bool,
+    /// The stage is a slide of a presentation. If that is not presented, it is being edited.
+    pub(crate) has_slides: bool,
     pub(crate) is_editing: bool,
     /// The terminal has a row of words to tap.
     pub(crate) has_words: bool,
@@ -140,9 +142,33 @@ impl Grid {
     }
 }
 
+/// The width of the editor's list, and the room that the header and the fields take from its slide.
+const EDITOR_PX: i32 = 340;
+const EDITOR_ROWS_PX: i32 = 200;
+
+/// The size of the box that a slide has.
+pub(crate) fn slide_box(needs: &Needs) -> (i32, i32) {
+    let (width, height) = needs.window;
+    match Viewport::of(needs.window) {
+        Viewport::Large if needs.is_presenting => needs.window,
+        Viewport::Large => (width - EDITOR_PX - 44, height - EDITOR_ROWS_PX),
+        // A phone scrolls the slide, whose text would be too small to read.
+        _ => (800, 450),
+    }
+}
+
 pub(crate) fn arrange(needs: &Needs) -> Grid {
     match (Viewport::of(needs.window), needs.pane) {
         // The other panes of a slide lie over its stage.
+        _ if needs.has_slides && (needs.is_presenting || !needs.has_guide) => Grid::only(Stage),
+        // The terminal's slot has the fields of the edited step.
+        (Viewport::Large, _) if needs.has_slides => {
+            Grid::column(&[(Stage, REST), (Terminal, "auto")])
+                .with_left(Guide, &format!("{EDITOR_PX}px"))
+        }
+        _ if needs.has_slides => {
+            Grid::column(&[(Stage, "38vh"), (Terminal, "auto"), (Guide, "70vh")])
+        }
         (Viewport::Large, _) if needs.is_presenting => Grid::only(Stage),
         (Viewport::Large, _) => arrange_large(needs),
         (Viewport::Low, Pane::Lesson) if needs.points_at_diagram => {
@@ -254,6 +280,7 @@ mod tests {
             height: [Height::Strip, Height::Tallest][rng.below(2)],
             has_guide: stage == Nothing || rng.below(2) == 0,
             is_presenting: rng.below(2) == 0,
+            has_slides: false,
             is_editing: rng.below(2) == 0,
             has_words: rng.below(2) == 0,
             is_front_page: rng.below(2) == 0,

@@ -16,7 +16,7 @@ use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::controller::address::open_section;
 use crate::browser::dom::{element_by_testid, focus_diagram, has_modal_dialog};
-use crate::place::presenting::{advance_presentation, rewind_presentation, set_presenting};
+use crate::place::presenting::{Remote, escape, set_presenting};
 use crate::session::diagram::WalkthroughEvent;
 use crate::session::handle::{Request, SessionOwner};
 use crate::session::section::Section;
@@ -48,7 +48,7 @@ pub(crate) const SHORTCUTS: [(&str, &str); 9] = texts([
 
 /// Shortcuts that work while the diagram has the focus.
 pub(crate) const DIAGRAM_KEYS: [(&str, &str); 15] = texts([
-    ("P", "present; then \u{2192} next, \u{2190} back, Esc exit"),
+    ("P", "present; then \u{2192} next, \u{2190} back, b blank, / type, Esc exit"),
     ("c, C", "step to the next or previous commit"),
     ("v, V", "step to the next or previous election"),
     ("b", "switch to the next branch"),
@@ -108,7 +108,10 @@ pub(crate) fn install(controller: &Rc<Controller>) {
         if key.ctrl_key() || key.meta_key() || key.alt_key() || key.default_prevented() {
             return;
         }
-        if handle_player_key(&controller, target.as_ref(), &key.key()) {
+        let name = key.key();
+        if handle_remote_key(&controller, target.as_ref(), &name)
+            || handle_player_key(&controller, target.as_ref(), &name)
+        {
             return key.prevent_default();
         }
         if is_handled_elsewhere(target.as_ref(), &key.key(), &controller) {
@@ -187,6 +190,7 @@ fn is_handled_elsewhere(target: Option<&Element>, key: &str, controller: &Contro
         || has_modal_dialog()
         || controller.state().page.library.is_open()
         || controller.state().main_page() != Page::Panes
+        || controller.state().is_editing_slide()
     {
         return true;
     }
@@ -196,48 +200,63 @@ fn is_handled_elsewhere(target: Option<&Element>, key: &str, controller: &Contro
     on("input, textarea, select") || (key == " " && on("button, a, summary, [role=button]"))
 }
 
-/// Passes a key to the presentation or the visible player. Returns false if neither takes it.
+fn is_inside(target: Option<&Element>, selector: &str) -> bool {
+    target.is_some_and(|it| it.closest(selector).is_ok_and(|it| it.is_some()))
+}
+
+fn is_covered(state: &State) -> bool {
+    state.has_open_dialog() || has_modal_dialog() || state.page.library.is_open()
+}
+
+/// Handles the keys of a slide program. Returns false unless the page presents and takes this one.
+fn handle_remote_key(controller: &Rc<Controller>, target: Option<&Element>, key: &str) -> bool {
+    let state = controller.state().clone();
+    let Some(command) =
+        Remote::for_key(key).filter(|_| state.page.is_presenting && !is_covered(&state))
+    else {
+        return false;
+    };
+    // A hidden command line has the focus after a reload, and an empty one has no use for → or ←.
+    let line = target.filter(|_| is_inside(target, "[data-testid=console-input]"));
+    let is_empty = line
+        .and_then(|it| it.dyn_ref())
+        .is_some_and(|it: &HtmlTextAreaElement| it.value().is_empty());
+    let is_hidden = state.slide().is_some_and(|it| !it.has_terminal);
+    let is_free = is_empty && (is_hidden || matches!(key, "ArrowRight" | "ArrowLeft"));
+    let is_typed = is_inside(target, "input, textarea, select") && !is_free;
+    let is_pressed = key == " " && is_inside(target, "button, a, summary");
+    if !key.starts_with("Page") && (is_typed || is_pressed) {
+        return false;
+    }
+
+    // A control with the focus would come into sight.
+    if state.main_page() == Page::Panes {
+        focus_diagram(None);
+    }
+    with_handle(controller, move |page| command.perform(page));
+    true
+}
+
+/// Passes a key to the visible player. Returns false if it does not take it.
 fn handle_player_key(controller: &Rc<Controller>, target: Option<&Element>, key: &str) -> bool {
     let Some(command) = Command::for_key(key) else { return false };
     let state = controller.state().clone();
-    let is_on =
-        |selector| target.is_some_and(|it| it.closest(selector).is_ok_and(|it| it.is_some()));
-    // An empty command line has no use for a remote's keys. It has the focus after a reload, too.
-    let is_remote = state.page.is_presenting
-        && command != Command::Close
-        && is_on("[data-testid=console-input]")
-        && target
-            .and_then(|it| it.dyn_ref())
-            .is_some_and(|it: &HtmlTextAreaElement| it.value().is_empty());
-    if state.has_open_dialog()
-        || has_modal_dialog()
-        || state.page.library.is_open()
-        || (is_on("input, textarea, select") && !is_remote)
-    {
+    if is_covered(&state) || is_inside(target, "input, textarea, select") {
         return false;
     }
 
     let has_own_page = state.main_page() != Page::Panes;
-    let is_presenting = state.page.is_presenting && !has_own_page;
     match command {
-        Command::Next | Command::Back if is_presenting => {
-            // A control with the focus would come into sight.
-            focus_diagram(None);
-            match command {
-                Command::Next => with_handle(controller, advance_presentation),
-                _ => with_handle(controller, rewind_presentation),
-            }
-        }
-        Command::Close
-            if is_presenting && state.has_lesson_slides() && !state.session.is_explaining() =>
-        {
+        Command::Close if state.slides().is_some() && !state.session.is_explaining() => {
             return false;
         }
         Command::Close if state.session.diagram.walkthrough.is_some() => {
             Rc::clone(controller).handle_request(Request::Walkthrough(WalkthroughEvent::Show(None)))
         }
         // Page Up and Page Down scroll these texts.
-        _ if key.starts_with("Page") && is_on(".lesson-step, .console") => return false,
+        _ if key.starts_with("Page") && is_inside(target, ".lesson-step, .console") => {
+            return false;
+        }
         Command::Close if has_own_page && state.page.is_presenting => present(controller, false),
         Command::Next if has_own_page => return player::press(command) || player::start(),
         _ => return player::press(command),
@@ -248,7 +267,7 @@ fn handle_player_key(controller: &Rc<Controller>, target: Option<&Element>, key:
 fn handle_shortcut(controller: &Rc<Controller>, key: &str) -> bool {
     let presents = controller.state().page.is_presenting;
     match key {
-        "Escape" if presents => present(controller, false),
+        "Escape" if presents => with_handle(controller, escape),
         " " => toggle_pause(controller),
         "." => perform_action(controller, Action::Step { what: StepTarget::Event }),
         "," => perform_action(controller, Action::Step { what: StepTarget::Message }),

@@ -26,6 +26,7 @@ use crate::activity::view as guides;
 use crate::activity::workbench::page::Dialog;
 use crate::place::library::view::{NextLesson, render_welcome_review};
 use crate::place::presenting::bar::render_present_bar;
+use crate::place::teacher_tools::render_tool;
 use crate::session::handle::SessionOwner;
 use crate::terminal::editor::view::Editor;
 use crate::terminal::view::pager::PagerView;
@@ -67,7 +68,7 @@ pub(crate) enum LazyComponent {
     Registry,
     RegistryOffer,
     SeekProgress,
-    SlideOutput,
+    Slide,
     SlideTitle,
     SceneIntro,
     SetupNotice,
@@ -189,8 +190,8 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
             })
             .collect(),
         LazyComponent::RegistryOffer => crate::app::view::registry_offer::render_registry_offer(&controller),
-        LazyComponent::SlideOutput => crate::place::presenting::slide::render_output(&page, state),
-        LazyComponent::SlideTitle => crate::place::presenting::slide::render_title(state),
+        LazyComponent::Slide => render_tool(&page, state, state.slides().is_some(), |it| it.render_slide),
+        LazyComponent::SlideTitle => crate::place::presenting::render_title(page, state),
         LazyComponent::PresentBar => render_present_bar(&page, state),
         LazyComponent::Tab(tab) => tab.render(ViewContext {
             is_guided: state.screen().is_guiding,
@@ -240,6 +241,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
                     {view}
                     is_etcd_running={revision.is_some()}
                     picture={state.page.key_picture}
+                    followed_step={state.slides().map(|_| state.session.subjects.followed_step)}
                 />
             }
         }

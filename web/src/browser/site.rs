@@ -75,3 +75,13 @@ pub(crate) fn page_address() -> String {
     let address = window().location().href().unwrap_or_default();
     address.split(['?', '#']).next().unwrap_or_default().into()
 }
+
+/// The address's query, and its fragment if that carries a class.
+pub(crate) fn query_with_class() -> String {
+    let location = gloo::utils::window().location();
+    let is_class = |hash: &String| {
+        hash[hash.len().min(1)..].starts_with(session_format::demonstration::LINK_PREFIX)
+    };
+    location.search().unwrap_or_default()
+        + &location.hash().ok().filter(is_class).unwrap_or_default()
+}

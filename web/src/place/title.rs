@@ -13,6 +13,9 @@ pub(crate) fn render_title(state: &State) -> Html {
         (_, Activity::Puzzle(it)) => it.puzzle.as_ref().map(|it| it.text.title.clone()),
         (_, Activity::Drill(it)) => it.drill.as_ref().map(|it| translate(&it.title)),
         (_, Activity::Lesson(it)) => it.lesson.as_ref().map(|it| it.title.clone()),
+        (_, Activity::Slides(it)) => {
+            it.deck.as_ref().map(|it| it.title.clone()).filter(|it| !it.is_empty())
+        }
         _ => state.session.params.scene.as_deref().and_then(scene_text).map(|it| it.title.clone()),
     };
     let title = match subject {

@@ -8,6 +8,7 @@ use super::query::Query;
 use super::replay::ReplayEvent;
 use super::state::{SessionState, Subjects};
 use crate::widgets::Handle;
+use frame::{FromLab, ToLab};
 use primitives::Micros;
 use session_input::Action;
 use std::cell::Ref;
@@ -112,5 +113,17 @@ impl SessionHandle {
 
     pub(crate) fn ask<Q: Query>(&self, query: Q, then: impl FnOnce(Q::Report) + 'static) {
         self.connection().ask(query, then);
+    }
+
+    /// The reply to a message with this call's id. `None` if the session ends first.
+    pub(crate) async fn exchange(&self, call: u64, message: &ToLab) -> Option<FromLab> {
+        let (sender, receiver) = yew::platform::pinned::oneshot::channel();
+        self.connection().send_query(call, message, Box::new(move |reply| _ = sender.send(reply)));
+        receiver.await.ok()
+    }
+
+    pub(crate) async fn query<Q: Query>(&self, query: Q) -> Option<Q::Report> {
+        let call = self.connection().next_call_id();
+        Q::decode(self.exchange(call, &query.into_message(call)).await?)
     }
 }

@@ -1,12 +1,14 @@
 //! The URL parameters: `?seed=S&members=N&profile=P&v2=1&quota=BYTES&workers=0&completion=0&language=L`, or in
 //! place of the first five `?scene=NAME`, `?lesson=ID`, `?drill=ID`, `?incident=ID`, `?exam=ID`,
-//! `?puzzle=ID`, `?logs=TEXT` or `?story=N`. `raft=paper` goes with the first five.
+//! `?puzzle=ID`, `?logs=TEXT`, `?story=N` or `?class=ID`. `raft=paper` goes with the first five.
 //! `lessons`, `practice` and `teach` name a [`Section`]; with `drill`, `practice` continues a set.
 
 use super::section::Section;
 use crate::browser::language::{fill, languages};
 use lesson_data::Scene;
+use lesson_data::presentation::{STORIES, parse_story_link, story_link};
 use primitives::texts;
+use session_format::demonstration::LINK_PREFIX;
 use session_input::{MEMBERS_MAX, PROFILES, SessionOptions};
 use std::rc::Rc;
 
@@ -38,8 +40,8 @@ pub(crate) struct Params {
     pub(crate) section: Option<Section>,
     /// A lesson to begin with.
     pub(crate) lesson: Option<LessonLink>,
-    /// The story's scene to begin with.
-    pub(crate) story: Option<lesson_data::story::Place>,
+    /// The presentation, story or classic scene to begin with.
+    pub(crate) slides: Option<SlidesLink>,
     /// The puzzle to begin with.
     pub(crate) puzzle: Option<String>,
     /// The whiteboard's logs, as the URL encodes them.
@@ -73,6 +75,130 @@ pub(crate) struct LessonLink {
     pub(crate) step: Option<String>,
 }
 
+/// A presentation, and where in it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct SlidesLink {
+    pub(crate) source: Source,
+    pub(crate) place: SlidePlace,
+    /// It stands for the place until the presentation has loaded.
+    pub(crate) entry: Option<Entry>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Source {
+    Lesson(String),
+    Story(&'static str),
+    /// The name of one of Raft's classic scenes.
+    Classic(String),
+    /// A built-in class.
+    Class(String),
+    /// The end of the key under which it is stored.
+    Draft(String),
+    /// The fragment that carries a teacher's class.
+    Link(String),
+}
+
+/// The indexes of a part, of its step, and of that step's slide.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct SlidePlace {
+    pub(crate) part: usize,
+    pub(crate) step: usize,
+    pub(crate) slide: usize,
+}
+
+/// As a link has it: `PART.STEP.SLIDE`, each from 1.
+impl std::fmt::Display for SlidePlace {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let [part, step, slide] = [self.part, self.step, self.slide].map(|it| it.saturating_add(1));
+        write!(out, "{part}.{step}.{slide}")
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Entry {
+    /// The id of a lesson's step.
+    Step(String),
+    /// The index among all steps of a story.
+    Number(usize),
+}
+
+const CLASSIC_PUZZLE: &str = "logs-classic-";
+const DRAFT_CLASS: &str = "draft-";
+
+impl SlidesLink {
+    pub(crate) fn new(source: Source) -> SlidesLink {
+        SlidesLink { source, place: SlidePlace::default(), entry: None }
+    }
+
+    /// Adds the index of its place's step among all steps, by which a story's links go.
+    #[must_use]
+    pub(crate) fn at_step(self, at: usize) -> SlidesLink {
+        match self.source {
+            Source::Story(_) => SlidesLink { entry: Some(Entry::Number(at)), ..self },
+            _ => self,
+        }
+    }
+
+    /// `rest` has the other parameters.
+    fn to_query_string(&self, rest: &str) -> String {
+        let place = match &self.entry {
+            Some(Entry::Step(id)) => format!("&step={id}"),
+            _ if self.place == SlidePlace::default() => String::new(),
+            _ => format!("&slide={}", self.place),
+        };
+        match (&self.source, &self.entry) {
+            (Source::Story(id), Some(Entry::Number(at))) => {
+                format!("?story={}{rest}", story_link(id, *at))
+            }
+            (Source::Story(id), _) => format!("?story={}{rest}", story_link(id, 0)),
+            (Source::Lesson(id), _) => format!("?lesson={id}&present{place}{rest}"),
+            (Source::Classic(name), _) => format!("?puzzle={CLASSIC_PUZZLE}{name}{place}{rest}"),
+            (Source::Class(id), _) => format!("?class={id}{place}{rest}"),
+            (Source::Draft(id), _) => format!("?class={DRAFT_CLASS}{id}{place}{rest}"),
+            (Source::Link(fragment), _) => format!("?class=link{place}{rest}#{fragment}"),
+        }
+    }
+}
+
+impl Source {
+    /// The id of the built-in presentation that it is.
+    pub(crate) fn presentation_id(&self) -> Option<String> {
+        match self {
+            Source::Story(id) => Some((*id).into()),
+            Source::Classic(name) => Some(format!("classic-{name}")),
+            Source::Class(id) => Some(id.clone()),
+            _ => None,
+        }
+    }
+}
+
+/// Turns the parameters that name a presentation into its link. `fragment` may carry a class.
+fn find_slides(params: &mut Params, fragment: &str, place: Option<&str>) {
+    let classic = params.puzzle.as_ref().and_then(|it| it.strip_prefix(CLASSIC_PUZZLE));
+    let lesson =
+        params.lesson.as_ref().filter(|it| params.is_presented && !is_scenario(&it.lesson));
+    let named =
+        classic.map(|it| SlidesLink::new(Source::Classic(it.into()))).or(lesson.map(|it| {
+            SlidesLink {
+                entry: it.step.clone().map(Entry::Step),
+                ..SlidesLink::new(Source::Lesson(it.lesson.clone()))
+            }
+        }));
+    params.slides = params.slides.take().or(named);
+
+    let Some(link) = &mut params.slides else { return };
+    if let Source::Link(own) = &mut link.source {
+        *own = fragment.into();
+    }
+    let numbers = place
+        .iter()
+        .flat_map(|it| it.split('.'))
+        .map(|it| it.parse::<usize>().ok()?.checked_sub(1));
+    if let [Some(part), Some(step), Some(slide)] = Vec::from_iter(numbers)[..] {
+        link.place = SlidePlace { part, step, slide };
+    }
+}
+
 impl Params {
     /// Applies the saved release only on the front page, so that a link gives every visitor the same
     /// session.
@@ -84,9 +210,12 @@ impl Params {
     }
 }
 
-/// Parses the URL's query string. Unknown parameters are ignored.
+/// Parses the URL's query string, which the fragment of a class may follow. Unknown parameters are ignored.
 pub(crate) fn parse(search: &str) -> Params {
     let mut params = Params { workers: true, completion: true, ..Params::default() };
+    let (search, fragment) =
+        search.split_once('#').filter(|it| it.1.starts_with(LINK_PREFIX)).unwrap_or((search, ""));
+    let mut place = None;
     let mut step = None;
     let mut task = None;
     params.is_front_page = true;
@@ -94,6 +223,7 @@ pub(crate) fn parse(search: &str) -> Params {
         if let Some(id) = pair.strip_prefix("step=").filter(|id| is_id(id)) {
             step = Some(id.to_string());
         }
+        place = pair.strip_prefix("slide=").or(place);
         task = pair.strip_prefix("task=").filter(|id| is_id(id)).or(task);
         let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
         // Bookmarks of the simple view's front page name a release.
@@ -115,8 +245,9 @@ pub(crate) fn parse(search: &str) -> Params {
     if params.is_front_page {
         params.options.seed = FRONT_PAGE_SEED;
     }
-    params.puzzle.take_if(|_| params.story.is_some());
-    if params.story.is_some() || params.puzzle.is_some() {
+    find_slides(&mut params, fragment, place);
+    params.puzzle.take_if(|_| params.slides.is_some());
+    if params.slides.is_some() || params.puzzle.is_some() {
         (params.lesson, params.drill, params.scene) = (None, None, None);
     }
     if params.lesson.is_some() || params.drill.is_some() {
@@ -125,7 +256,7 @@ pub(crate) fn parse(search: &str) -> Params {
     }
     let has_activity = params.lesson.is_some()
         || params.drill.is_some()
-        || params.story.is_some()
+        || params.slides.is_some()
         || params.puzzle.is_some();
     let section = params.section.take_if(|_| has_activity);
     params.is_in_set = section == Some(Section::Commands) && params.drill.is_some();
@@ -178,11 +309,19 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
             };
         }
         "story" => {
-            let scene = lesson_data::story::Place::parse(value);
-            params.story = Some(scene.unwrap_or_default());
-            scene.ok_or_else(|| {
+            let found = parse_story_link(value);
+            let (id, at) = found.unwrap_or((STORIES[0], 0));
+            params.slides = Some(SlidesLink::new(Source::Story(id)).at_step(at));
+            found.ok_or_else(|| {
                 fill("story={0} is not the number of a part; using 1.", &[&shown])
             })?;
+        }
+        "class" if is_id(value) => {
+            params.slides = Some(SlidesLink::new(match value.strip_prefix(DRAFT_CLASS) {
+                Some(id) => Source::Draft(id.into()),
+                None if value == "link" => Source::Link(String::new()),
+                None => Source::Class(value.into()),
+            }));
         }
         "raft" if matches!(value, "paper" | "etcd") => params.is_paper = value == "paper",
         "raft" => return Err(not_known(&["etcd", "paper"], "etcd")),
@@ -211,7 +350,7 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
             params.puzzle = Some(value.into())
         }
         "logs" => (params.puzzle, params.logs) = (Some(WHITEBOARD.into()), value.into()),
-        "incident" | "exam" | "puzzle" => {
+        "incident" | "exam" | "puzzle" | "class" => {
             return Err(fill("{0}={1} is not a valid name.", &[&name, &shown]));
         }
         "scene" if is_id(value) => {
@@ -261,8 +400,8 @@ pub(crate) fn to_query_string(params: &Params) -> String {
         let release = if is_named { format!("&profile={profile}") } else { String::new() };
         return format!("?{}{release}{rest}", section.param());
     }
-    if let Some(scene) = params.story {
-        return format!("?story={}{rest}", scene.link());
+    if let Some(link) = &params.slides {
+        return link.to_query_string(&rest);
     }
     if params.puzzle.as_deref() == Some(WHITEBOARD) {
         return format!("?logs={}{rest}", params.logs);
@@ -320,6 +459,12 @@ mod tests {
             "?v2=1&quota=16777216",
             "?completion=0",
             "?story=6&language=de",
+            "?lesson=c1&present&slide=1.2.3",
+            "?lesson=c1&present&step=back",
+            "?class=raft&slide=4.1.2",
+            "?class=draft-17",
+            "?class=link&slide=2.1.1&language=de#c=AQ",
+            "?puzzle=logs-classic-figure-8&slide=1.3.1",
             "?lesson=v1&view=simple",
             "?language=de&seed=3",
             "?lesson=v1&language=en-XA",

@@ -60,6 +60,8 @@ pub(crate) struct Subjects {
     pub(crate) machine: String,
     /// If the cluster has no member of that name, the first is shown.
     pub(crate) member: String,
+    /// The step of the newest command's writes that a slide shows in `/registry`.
+    pub(crate) followed_step: Option<usize>,
 }
 
 /// The conductor's newest reports that several components read.
@@ -67,10 +69,6 @@ pub(crate) struct Subjects {
 pub(crate) struct Reports {
     pub(crate) control_plane: Replies,
     pub(crate) alarms: Alarms,
-    pub(crate) story_keys: Rc<Vec<store_report::PairView>>,
-    /// The keys at the beginning of a scene.
-    pub(crate) story_start: Option<(lesson_data::story::Place, Rc<Vec<store_report::PairView>>)>,
-    pub(crate) story_facts: Rc<Vec<u8>>,
 }
 
 /// Each alarm's member id and type.

@@ -15,8 +15,6 @@ pub(crate) enum Icon {
     Play,
     Present,
     Replay,
-    /// Two lines that join, upwards.
-    Merge,
 }
 
 /// An icon is decoration: its button needs a label of its own.
@@ -32,7 +30,6 @@ pub(crate) fn render_icon(icon: Icon) -> Html {
         Icon::Play => "M8 5l11 7-11 7z",
         Icon::Present => "M3 4h18v12H3zM8 20h8",
         Icon::Replay => "M4 4v6h6M4.5 10A8 8 0 1 1 5 16",
-        Icon::Merge => "M8 8l4-4 4 4M12 4v8l-6 8M12 12l6 8",
     };
     html! { <svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path {d} /></svg> }
 }

@@ -284,29 +284,6 @@ pub(crate) fn start() -> bool {
     find_button(Command::Next, false).inspect(HtmlElement::click).is_some()
 }
 
-const START_POLL_MS: u32 = 20;
-const START_POLLS_MAX: u32 = 150;
-
-/// Like [`start`], but at its last step.
-pub(crate) fn start_at_end() -> bool {
-    let has_started = start();
-    if has_started {
-        go_to_end(START_POLLS_MAX);
-    }
-    has_started
-}
-
-/// A step's buttons exist only after a render, and Inside first has to visit the past.
-fn go_to_end(polls_left: u32) {
-    let has_steps =
-        [Command::Next, Command::Back].iter().any(|it| find_button(*it, true).is_some());
-    if !has_steps && polls_left > 0 {
-        Timeout::new(START_POLL_MS, move || go_to_end(polls_left - 1)).forget();
-    } else if press(Command::Next) {
-        Timeout::new(0, || go_to_end(0)).forget();
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -5,6 +5,9 @@ use serde::{Deserialize, Serialize};
 use crate::{DecodeError, envelope, is_id, is_question_id};
 
 pub const TITLE_CHARS_MAX: usize = 80;
+pub const INSTRUCTIONS_CHARS_MAX: usize = 500;
+/// The number of drills in an assigned set. Their steps have the ids `1` to this.
+pub const SET_DRILLS: usize = 5;
 pub const ITEMS_MAX: usize = 100;
 /// One week.
 pub const LIMIT_MINUTES_MAX: u16 = 7 * 24 * 60;
@@ -13,13 +16,16 @@ pub const LIMIT_MINUTES_MAX: u16 = 7 * 24 * 60;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Assignment {
     pub title: String,
-    /// Lessons, incidents and puzzles, or a single exam.
+    /// Lessons, incidents, puzzles and sets of drills, or a single exam.
     pub items: Vec<Item>,
     /// Selects the variants of incidents and exam tasks.
     pub seed: u64,
     pub allows_hints: bool,
     /// Without one, an exam keeps its own limit.
     pub limit_minutes: Option<u16>,
+    /// Version 2 stores them after the fields of version 1. A result leaves them out.
+    #[serde(skip)]
+    pub instructions: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,21 +34,28 @@ pub enum Item {
     Incident(String),
     Exam(String),
     Puzzle(String),
+    /// A set on the topic with this id. It is new in version 2.
+    Drills(String),
 }
 
 impl Item {
     pub fn id(&self) -> &str {
-        let (Item::Lesson(id) | Item::Incident(id) | Item::Exam(id) | Item::Puzzle(id)) = self;
+        let (Item::Lesson(id)
+        | Item::Incident(id)
+        | Item::Exam(id)
+        | Item::Puzzle(id)
+        | Item::Drills(id)) = self;
         id
     }
 
-    /// `ID`, `incident.ID`, `exam.ID` or `puzzle.ID`, which is how the page's lesson ids begin.
+    /// `ID`, `incident.ID`, `exam.ID`, `puzzle.ID` or `drills.ID`. The page's lesson ids begin so.
     pub fn name(&self) -> String {
         match self {
             Item::Lesson(id) => id.clone(),
             Item::Incident(id) => format!("incident.{id}"),
             Item::Exam(id) => format!("exam.{id}"),
             Item::Puzzle(id) => format!("puzzle.{id}"),
+            Item::Drills(id) => format!("drills.{id}"),
         }
     }
 
@@ -52,6 +65,7 @@ impl Item {
             Some(("incident", id)) => Item::Incident(id.into()),
             Some(("exam", id)) => Item::Exam(id.into()),
             Some(("puzzle", id)) => Item::Puzzle(id.into()),
+            Some(("drills", id)) => Item::Drills(id.into()),
             _ => Item::Lesson(name.into()),
         }
     }
@@ -61,18 +75,30 @@ impl Assignment {
     /// The value of the URL parameter `assignment`.
     pub fn to_code(&self) -> String {
         // The code is also a key of the learner's storage, so its version must not rise needlessly.
-        envelope::encode(1, self).to_ascii_lowercase()
+        let code = match self.instructions.is_empty() && !self.has_drills() {
+            true => envelope::encode(1, self),
+            false => envelope::encode(2, &(self, &self.instructions)),
+        };
+        code.to_ascii_lowercase()
     }
 
     /// # Errors
     /// The code is incomplete, altered or from a newer version.
     pub fn from_code(code: &str) -> Result<Assignment, DecodeError> {
-        match envelope::decode::<Assignment, ()>(&envelope::normalise_code(code.as_bytes()))? {
-            (_, Some(())) => Err(DecodeError::NewerVersion),
-            (assignment, None) => {
-                assignment.is_valid().then_some(assignment).ok_or(DecodeError::Altered)
-            }
-        }
+        let code = envelope::normalise_code(code.as_bytes());
+        let (own, instructions) = envelope::decode::<Assignment, String>(&code, 2)?;
+        let assignment = Assignment { instructions: instructions.unwrap_or_default(), ..own };
+        assignment.is_valid().then_some(assignment).ok_or(DecodeError::Altered)
+    }
+
+    pub(crate) fn has_drills(&self) -> bool {
+        self.items.iter().any(|it| matches!(it, Item::Drills(_)))
+    }
+
+    /// The assignment as a result has it.
+    #[must_use]
+    pub fn without_instructions(&self) -> Assignment {
+        Assignment { instructions: String::new(), ..self.clone() }
     }
 
     /// The id of its exam, if it is one.
@@ -100,6 +126,7 @@ impl Assignment {
             && self.items.iter().enumerate().all(is_first)
             && (self.exam().is_none() || self.items.len() == 1)
             && self.title.chars().count() <= TITLE_CHARS_MAX
+            && self.instructions.chars().count() <= INSTRUCTIONS_CHARS_MAX
             && self.limit_minutes.is_none_or(|it| (1..=LIMIT_MINUTES_MAX).contains(&it))
     }
 }

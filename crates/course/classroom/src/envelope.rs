@@ -11,8 +11,6 @@ use serde::de::DeserializeOwned;
 
 use crate::DecodeError;
 
-/// The newest version that can be read.
-const VERSION_MAX: u8 = 2;
 /// Base32 writes a group of five bytes as eight characters. Whole groups leave no unused bits.
 const GROUP_BYTES: usize = 5;
 const GROUP_CHARS: usize = 8;
@@ -64,13 +62,14 @@ fn read_header(text: &str) -> Result<(u8, usize), DecodeError> {
     }
 }
 
-/// Reads the envelope at the start of a [`normalise_code`] text, and ignores the rest. Version 2
-/// appends an `A` to the `T` of version 1.
+/// Reads the envelope at the start of a [`normalise_code`] text, and ignores the rest. Later
+/// versions, up to `version_max`, append an `A` to the `T` of version 1.
 pub(crate) fn decode<T: DeserializeOwned, A: DeserializeOwned>(
     text: &str,
+    version_max: u8,
 ) -> Result<(T, Option<A>), DecodeError> {
     let (version, groups) = read_header(text)?;
-    if version > VERSION_MAX {
+    if version > version_max {
         return Err(DecodeError::NewerVersion);
     }
 
@@ -92,8 +91,8 @@ mod tests {
 
     #[test]
     fn a_newer_version_is_not_reported_as_damage() {
-        let read = |version| decode::<u8, u8>(&wrap(version, vec![7, 8]));
+        let read = |version| decode::<u8, u8>(&wrap(version, vec![7, 8]), 2);
         assert_eq!([read(1), read(2)], [Ok((7, None)), Ok((7, Some(8)))]);
-        assert_eq!(read(VERSION_MAX + 1), Err(DecodeError::NewerVersion));
+        assert_eq!(read(3), Err(DecodeError::NewerVersion));
     }
 }

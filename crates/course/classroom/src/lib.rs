@@ -15,7 +15,10 @@ mod table;
 mod unpack;
 mod work;
 
-pub use assignment::{Assignment, ITEMS_MAX, Item, LIMIT_MINUTES_MAX, TITLE_CHARS_MAX};
+pub use assignment::{
+    Assignment, INSTRUCTIONS_CHARS_MAX, ITEMS_MAX, Item, LIMIT_MINUTES_MAX, SET_DRILLS,
+    TITLE_CHARS_MAX,
+};
 pub use submission::{
     Answer, FILE_BYTES_MAX, ItemResult, NAME_CHARS_MAX, Outcome, QuestionRef, Score, Submission,
 };

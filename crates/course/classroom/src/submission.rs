@@ -123,7 +123,9 @@ pub struct Submission {
 impl Submission {
     pub fn to_code(&self) -> String {
         let answers = Vec::from_iter(self.items.iter().map(|item| &item.answers));
-        format!("{MARKER}-{}", envelope::encode(2, &(self, answers)))
+        // Version 3 has the layout of version 2, and may name sets of drills.
+        let version = 2 + u8::from(self.assignment.has_drills());
+        format!("{MARKER}-{}", envelope::encode(version, &(self, answers)))
     }
 
     /// The file repeats nothing outside the code, where the checksum would not cover it.
@@ -174,7 +176,7 @@ impl Submission {
     }
 
     fn from_code(code: &str) -> Result<Submission, DecodeError> {
-        let (mut submission, answers) = envelope::decode::<Submission, Vec<Vec<Answer>>>(code)?;
+        let (mut submission, answers) = envelope::decode::<Submission, Vec<Vec<Answer>>>(code, 3)?;
         for (item, answers) in submission.items.iter_mut().zip(answers.unwrap_or_default()) {
             item.answers = answers;
         }

@@ -49,7 +49,7 @@ impl Work {
     }
 
     pub fn parse(text: &str) -> Option<Work> {
-        let (work, details) = envelope::decode::<Work, Details>(text).ok()?;
+        let (work, details) = envelope::decode::<Work, Details>(text, 2).ok()?;
         let lacks_openings = work.started_ms.is_some();
         Some(Work {
             details: details.unwrap_or(Details { lacks_openings, answers: Vec::new() }),

@@ -10,7 +10,8 @@ use proptest::prelude::*;
 const ID: &str = "[a-z][a-z0-9-]{0,11}";
 
 fn assignment_strategy() -> impl Strategy<Value = Assignment> {
-    let item = |id: String| if id.len() < 6 { Item::Lesson(id) } else { Item::Incident(id) };
+    let item =
+        |id: String| [Item::Lesson, Item::Incident, Item::Lesson, Item::Drills][id.len() % 4](id);
     let items = prop_oneof![
         btree_set(ID, 1..5).prop_map(move |ids| ids.into_iter().map(item).collect()),
         ID.prop_map(|id| vec![Item::Exam(id)]),
@@ -22,6 +23,7 @@ fn assignment_strategy() -> impl Strategy<Value = Assignment> {
             seed,
             allows_hints,
             limit_minutes,
+            instructions: String::new(),
         },
     )
 }
@@ -60,7 +62,8 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 128, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn a_link_round_trips_and_every_truncation_is_reported(assignment in assignment_strategy()) {
+    fn a_link_round_trips_and_every_truncation_is_reported(own in assignment_strategy(), instructions in "|(?s).{1,30}") {
+        let assignment = Assignment { instructions, ..own };
         let code = assignment.to_code();
         prop_assert_eq!(Assignment::from_code(&format!("{code}).")), Ok(assignment));
         for end in 0..code.len() {
@@ -215,6 +218,7 @@ macro_rules! promised {
 #[test]
 fn links_and_results_of_version_1_stay_readable() {
     let expected = Assignment {
+        instructions: String::new(),
         title: "Week 3".into(),
         items: vec![Item::Lesson("v1".into()), Item::Incident("quota".into())],
         seed: 7,

@@ -211,6 +211,15 @@ pub const EXAM_ANSWER_NOTE: &str = texts(
 pub const EXAM_UNMET_MESSAGE: &str = texts("The result is not what the task asks for.");
 
 impl Topic {
+    pub fn all() -> [Topic; 20] {
+        TOPICS.map(|it| it.0)
+    }
+
+    /// Its name in an assignment.
+    pub fn id(self) -> String {
+        self.as_str().to_ascii_lowercase().replace(' ', "-")
+    }
+
     /// The name in a drill's file and on the page.
     pub fn as_str(self) -> &'static str {
         TOPICS[self as usize].1

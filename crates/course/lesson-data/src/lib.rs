@@ -4,7 +4,7 @@
 //! Alternative and wrong solutions are left out, since only the native check needs them.
 
 pub mod library;
-pub mod story;
+pub mod presentation;
 
 use host_query::Step;
 use primitives::Micros;

@@ -11,6 +11,7 @@ use crate::drill_files::compile_drills;
 use crate::index::{Entry, read_index};
 use crate::introductions::check_paths;
 use crate::manifest::{Kind, Manifest, line_at, parse_toml};
+use crate::presentations::compile_presentations;
 use crate::puzzles::compile_puzzles;
 use crate::scenarios::compile_scenarios;
 use crate::scenes::read_scenes;
@@ -54,6 +55,7 @@ pub(crate) fn compile_course(sources: &Sources) -> Course {
     let drills = compile_drills(sources, &mut problems);
     let (mut catalogue, scenarios) = compile_scenarios(files, context, &drills, &mut problems);
     let puzzles = compile_puzzles(files, &mut catalogue.puzzles, &mut problems);
+    let presentations = compile_presentations(files, context, &mut problems);
     let mut course = Course {
         index,
         outline,
@@ -62,6 +64,7 @@ pub(crate) fn compile_course(sources: &Sources) -> Course {
         catalogue,
         scenarios,
         puzzles,
+        presentations,
         drills,
         warnings: problems.take_warnings(),
         problems: problems.into_sorted(),

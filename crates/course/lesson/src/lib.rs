@@ -21,6 +21,7 @@ mod layout;
 mod manifest;
 mod markdown;
 mod named_tabs;
+mod presentations;
 mod puzzles;
 mod references;
 mod scenarios;
@@ -89,6 +90,8 @@ pub struct Course {
     pub scenarios: Vec<Variants>,
     /// Each puzzle of the catalogue in each of its languages, by its file name before hashing.
     pub puzzles: BTreeMap<String, board::Puzzle>,
+    /// Each in each of its languages.
+    pub presentations: Vec<lesson_data::presentation::Presentation>,
     /// By topic, and then in the order of their files.
     pub drills: Vec<drills::Pattern>,
     /// By file and line.

@@ -152,6 +152,7 @@ pub(crate) struct StepRow {
     pub(crate) solution: Spanned<String>,
     pub(crate) experiment: Option<Spanned<ExperimentRow>>,
     pub(crate) why: Option<Spanned<String>>,
+    pub(crate) lead: Option<Spanned<usize>>,
     #[serde(default)]
     pub(crate) follow: bool,
     #[serde(default)]

@@ -9,7 +9,8 @@ use crate::{Files, Problem, Unread};
 
 pub(crate) const IMAGE_TYPES: [&str; 6] = [".png", ".jpg", ".jpeg", ".gif", ".webp", ".svg"];
 pub const IMAGE_MB_MAX: usize = 5;
-pub(crate) const MANIFESTS: [&str; 4] = ["lesson.toml", "incident.toml", "exam.toml", "task.toml"];
+pub(crate) const MANIFESTS: [&str; 5] =
+    ["lesson.toml", "incident.toml", "exam.toml", "task.toml", crate::presentations::MANIFEST];
 
 /// By path, as in [`Files`]. An error is reported only if a text refers to that image.
 pub(crate) type Images = BTreeMap<String, Result<Image, String>>;

@@ -10,6 +10,7 @@
 //! ```
 //!
 //! The text under `# Title` is the summary. The text under `## step` is the step's introduction.
+//! A presentation also has `## part ID: Title` and `### running`.
 
 use lesson_data::{Block, Inline};
 
@@ -34,6 +35,8 @@ pub(crate) struct LessonText {
 
 pub(crate) struct StepText {
     pub(crate) line: u32,
+    /// It is only the heading of the steps that follow.
+    pub(crate) is_part: bool,
     pub(crate) id: String,
     pub(crate) title: String,
     pub(crate) text: Vec<Located<Piece>>,
@@ -42,6 +45,7 @@ pub(crate) struct StepText {
     pub(crate) hints: Vec<Located<Vec<Located<Piece>>>>,
     /// The texts of state hints and dead ends, each with the name of its condition.
     pub(crate) conditions: Vec<Located<(String, Vec<Located<Piece>>)>>,
+    pub(crate) running: Vec<Located<Piece>>,
     pub(crate) after: Vec<Located<Piece>>,
     pub(crate) notes: Vec<Located<Piece>>,
 }
@@ -136,7 +140,7 @@ impl Reader<'_> {
     fn read_main_section(&mut self, section: &Section) {
         let (word, rest) = section.heading.split_once(' ').unwrap_or((&section.heading, ""));
         match (word, rest) {
-            ("step", rest) => {
+            ("step" | "part", rest) => {
                 self.section_kind = SectionKind::Step;
                 let (id, title) = rest.split_once(':').unwrap_or((rest, ""));
                 if title.trim().is_empty() {
@@ -148,6 +152,7 @@ impl Reader<'_> {
                 let text = section.body.clone();
                 self.text.steps.push(StepText {
                     line: section.line,
+                    is_part: word == "part",
                     id: id.trim().to_string(),
                     title: title.trim().to_string(),
                     text,
@@ -155,6 +160,7 @@ impl Reader<'_> {
                     goals: Vec::new(),
                     hints: Vec::new(),
                     conditions: Vec::new(),
+                    running: Vec::new(),
                     after: Vec::new(),
                     notes: Vec::new(),
                 });
@@ -211,9 +217,10 @@ impl Reader<'_> {
                     .push((line, (condition_name(rest["end ".len()..].trim(), true), body)));
             }
             ("predict", "") if step.predict.is_none() => step.predict = Some((line, body)),
+            ("running", "") if step.running.is_empty() => step.running = body,
             ("after", "") if step.after.is_empty() => step.after = body,
             ("notes", "") if step.notes.is_empty() => step.notes = body,
-            ("predict" | "after" | "notes", "") => {
+            ("predict" | "running" | "after" | "notes", "") => {
                 return self.add_problem(line, "this step already has a section with this heading");
             }
             _ => {

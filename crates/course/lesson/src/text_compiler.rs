@@ -35,7 +35,9 @@ impl TextCompiler<'_> {
     ) -> (Vec<LessonStep>, Vec<Guidance>, Vec<Vec<RunBlock>>) {
         let ids: Vec<&str> = rows.iter().map(|row| row.id.as_str()).collect();
         for step in &text.steps {
-            if !ids.contains(&step.id.as_str()) {
+            if step.is_part || !step.running.is_empty() {
+                self.add_problem(step.line, "only a presentation has `## part` and `### running`");
+            } else if !ids.contains(&step.id.as_str()) {
                 self.add_problem(step.line, &format!("the manifest has no step {}", step.id));
             }
         }
@@ -200,6 +202,7 @@ impl TextCompiler<'_> {
             conditions,
             experiment: row.experiment.clone(),
             question: row.question.clone(),
+            lead_lines: row.lead_lines,
             follows: row.follows,
             is_on_request: row.is_on_request,
         }
@@ -266,7 +269,7 @@ impl TextCompiler<'_> {
     }
 
     /// Parses a question: its text, options and explanation.
-    fn compile_question(
+    pub(crate) fn compile_question(
         &mut self,
         line: u32,
         body: &[Located<Piece>],
@@ -316,7 +319,7 @@ impl TextCompiler<'_> {
         None
     }
 
-    fn compile_blocks(
+    pub(crate) fn compile_blocks(
         &mut self,
         pieces: &[Located<Piece>],
         shown: &mut Vec<RunBlock>,

@@ -33,6 +33,7 @@ pub(crate) struct StepData {
     pub(crate) solution: Vec<String>,
     pub(crate) experiment: Option<Experiment>,
     pub(crate) question: Option<String>,
+    pub(crate) lead_lines: Option<usize>,
     pub(crate) follows: bool,
     pub(crate) is_on_request: bool,
     pub(crate) diagram: Vec<HighlightTarget>,
@@ -150,6 +151,10 @@ impl ManifestValidator<'_> {
         if row.on_request && !row.follow && row.why.is_none() {
             self.add_problem(&row.id, "`on_request` needs `why` or `follow`");
         }
+        let solution = self.validate_attempt(&row.solution);
+        if let Some(lead) = row.lead.as_ref().filter(|it| *it.get_ref() >= solution.len()) {
+            self.add_problem(lead, "`lead` must leave a line of the solution for the answer");
+        }
         StepData {
             id: row.id.get_ref().clone(),
             line: line_at(self.source, row.id.span().start),
@@ -161,7 +166,8 @@ impl ManifestValidator<'_> {
                 .iter()
                 .map(|goal| (goal.name.get_ref().clone(), goal.check.get_ref().clone()))
                 .collect(),
-            solution: self.validate_attempt(&row.solution),
+            solution,
+            lead_lines: row.lead.as_ref().map(|it| *it.get_ref()),
             experiment,
             question: row.why.as_ref().map(|words| self.validate_question(words)),
             follows: row.follow,

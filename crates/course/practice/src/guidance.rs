@@ -17,6 +17,8 @@ pub struct Guidance {
     pub experiment: Option<Experiment>,
     /// The words after `lab why`, of the question that is answered once the step is passed.
     pub question: Option<String>,
+    /// On slides, this many lines of the solution run before the prediction is asked.
+    pub lead_lines: Option<usize>,
     /// Once the step is passed, the Inside view follows the learner's request.
     pub follows: bool,
     /// The verdict only offers that explanation or request, instead of waiting for it.

@@ -36,8 +36,22 @@ pub fn encode(files: &[File]) -> Option<String> {
         text.extend(content);
     }
 
-    let fragment = build_fragment(PREFIX, VERSION, deflate(&dictionary(), &text));
+    encode_text(PREFIX, &text)
+}
+
+/// The envelope, which a link to a class has too.
+pub(crate) fn encode_text(prefix: &str, text: &[u8]) -> Option<String> {
+    let fragment = build_fragment(prefix, VERSION, deflate(&dictionary(), text));
     (text.len() <= BYTES_MAX && fragment.len() <= CHARS_MAX).then_some(fragment)
+}
+
+pub(crate) fn decode_text(prefix: &str, link: &str) -> Result<Vec<u8>, DecodeProblem> {
+    let (data, damage) = read_fragment(prefix, link)?;
+    if data.len() / 3 * 4 > CHARS_MAX {
+        return Err(DecodeProblem::TooLarge(Limit::Bytes));
+    }
+    let (text, problem) = inflate(&dictionary(), &data, BYTES_MAX);
+    damage.or(problem).map_or(Ok(text), Err)
 }
 
 /// Reads a link or its fragment, with the same tolerance as [`crate::link::decode`].
@@ -45,12 +59,7 @@ pub fn encode(files: &[File]) -> Option<String> {
 /// # Errors
 /// The link is not complete and intact, or exceeds a limit. A part of a lesson is of no use.
 pub fn decode(link: &str) -> Result<Vec<File>, DecodeProblem> {
-    let (data, damage) = read_fragment(PREFIX, link)?;
-    if data.len() / 3 * 4 > CHARS_MAX {
-        return Err(DecodeProblem::TooLarge(Limit::Bytes));
-    }
-    let (text, problem) = inflate(&dictionary(), &data, BYTES_MAX);
-    damage.or(problem).map_or(Ok(()), Err)?;
+    let text = decode_text(PREFIX, link)?;
 
     let mut files = Vec::new();
     let mut rest = &text[..];
@@ -73,7 +82,7 @@ fn take_file(rest: &mut &[u8]) -> Option<File> {
 mod tests {
     use super::*;
 
-    fn decode_text(version: u8, text: &[u8]) -> Result<Vec<File>, DecodeProblem> {
+    fn decode_bytes(version: u8, text: &[u8]) -> Result<Vec<File>, DecodeProblem> {
         decode(&build_fragment(PREFIX, version, deflate(&dictionary(), text)))
     }
 
@@ -85,11 +94,11 @@ mod tests {
     #[test]
     fn a_link_that_no_page_would_write_is_refused_with_its_cause() {
         let too_large = Err(DecodeProblem::TooLarge(Limit::Bytes));
-        assert_eq!(decode_text(VERSION, &vec![0; BYTES_MAX + 1]), too_large);
+        assert_eq!(decode_bytes(VERSION, &vec![0; BYTES_MAX + 1]), too_large);
         let noise = (0..CHARS_MAX as u32)
             .map(|at| (crate::checksum(at.to_string().repeat(3).as_bytes()) >> 13) as u8);
-        assert_eq!(decode_text(VERSION, &Vec::from_iter(noise)), too_large);
-        assert_eq!(decode_text(VERSION + 1, b""), Err(DecodeProblem::Newer));
-        assert_eq!(decode_text(VERSION, b"a\t9\nshort"), Err(DecodeProblem::Altered));
+        assert_eq!(decode_bytes(VERSION, &Vec::from_iter(noise)), too_large);
+        assert_eq!(decode_bytes(VERSION + 1, b""), Err(DecodeProblem::Newer));
+        assert_eq!(decode_bytes(VERSION, b"a\t9\nshort"), Err(DecodeProblem::Altered));
     }
 }

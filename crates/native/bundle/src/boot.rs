@@ -3,7 +3,8 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
-use lesson_data::story::{Place, STORIES};
+use lesson_data::presentation::{Kind, Presentation, Step, story_link};
+use lesson_data::{Block, Inline};
 use publish::Indexes;
 use serde_json::{Map, Value, json};
 use site::names::short_hash;
@@ -15,7 +16,7 @@ use crate::translations::{PSEUDO, read_languages};
 const PLACEHOLDER: &str = "const BUILD = {};";
 
 /// Fills in the modules with their sizes, the languages, and the activities that need Kubernetes.
-/// Each language gets its own previews, index and catalogue.
+/// Each language gets its own previews, presentations, index and catalogue.
 pub(crate) fn describe_build(
     root: &Path,
     course: &lesson::Course,
@@ -36,6 +37,8 @@ pub(crate) fn describe_build(
         let file = files.contains_key(&file).then(|| format!("./{file}"));
         let previews = format!("words/previews.{code}.json");
         files.insert(previews.clone(), list_previews(course, code).to_string().into());
+        let presentations = format!("presentations/{code}.bin");
+        files.insert(presentations.clone(), primitives::encode(&list_presentations(course, code)));
         let tags = Vec::from_iter(tags.split_whitespace());
         let [index, catalogue] = indexes.encode_for(code).map(|(english, bytes)| {
             (files[english] != bytes).then(|| {
@@ -46,7 +49,7 @@ pub(crate) fn describe_build(
         });
         json!({
             "code": code, "file": file, "previews": format!("./{previews}"), "tags": tags,
-            "index": index, "catalogue": catalogue
+            "index": index, "catalogue": catalogue, "presentations": format!("./{presentations}")
         })
     }));
     let scenes = course.index.scenes.iter().map(|it| ("scene", &*it.name, &it.options));
@@ -70,8 +73,16 @@ pub(crate) fn describe_build(
     Ok(())
 }
 
-/// The title and the first sentences of each activity, by the parameter of its link. The page
-/// translates those of the stories itself.
+/// Each presentation in a language, or else in English. They are no part of `lessons/`, so that a site
+/// with a teacher's own course keeps the stories.
+fn list_presentations<'c>(course: &'c lesson::Course, language: &str) -> Vec<&'c Presentation> {
+    let all = &course.presentations;
+    let english = all.iter().filter(|it| it.language == lesson::FIRST_LANGUAGE);
+    let translated = |id: &str| all.iter().find(|it| it.id == id && it.language == language);
+    english.map(|it| translated(&it.id).unwrap_or(it)).collect()
+}
+
+/// The title and the first sentences of each activity, by the parameter of its link.
 fn list_previews(course: &lesson::Course, language: &str) -> Value {
     let lessons = course.index.lessons.iter().map(|it| ("lesson", &it.id, &it.texts));
     let puzzles = course.catalogue.puzzles.iter().map(|it| ("puzzle", &it.id, &it.texts));
@@ -79,9 +90,14 @@ fn list_previews(course: &lesson::Course, language: &str) -> Value {
         let text = texts.iter().find(|it| it.language == language).or(texts.first())?;
         Some((format!("{kind}={id}"), json!([text.title, text.summary.replace('`', "")])))
     });
-    let scenes = STORIES.iter().enumerate().flat_map(|(story, it)| {
-        let places = (0..it.scenes.len()).map(move |scene| Place { story, scene });
-        places.map(|at| (format!("story={}", at.link()), json!([it.title, at.scene().texts[0]])))
+    let stories = list_presentations(course, language).into_iter();
+    let steps = stories.filter(|it| it.kind == Kind::Story).flat_map(|story| {
+        let preview = move |(at, step): (usize, &Step)| {
+            let blocks = step.text.iter().chain(step.prediction.iter().flat_map(|it| &it.text));
+            let text = Vec::from_iter(blocks.flat_map(Block::prose).map(Inline::plain_text));
+            (format!("story={}", story_link(&story.id, at)), json!([story.title, text.join(" ")]))
+        };
+        story.scripts().flat_map(|it| &it.steps).enumerate().map(preview)
     });
-    cards.chain(scenes).collect()
+    cards.chain(steps).collect()
 }

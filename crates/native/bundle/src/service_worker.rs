@@ -12,7 +12,7 @@ use crate::sizes::{EMBEDDING, is_needed_to_start};
 pub(crate) const FILE: &str = "service-worker.js";
 
 /// The files that a plain cluster and its terminal need, besides those that start the cluster.
-const ALSO_REQUIRED: [&str; 13] = [
+const ALSO_REQUIRED: [&str; 14] = [
     "console.js",
     "console.wasm",
     "icon-192.png",
@@ -24,6 +24,7 @@ const ALSO_REQUIRED: [&str; 13] = [
     "manifest.webmanifest",
     "offline.js",
     "picture.js",
+    "screen.js",
     "shared.wasm",
     "tools.wasm",
 ];

@@ -19,7 +19,7 @@ const EMBED_GZIP_BYTES: usize = 17_600;
 /// a running cluster, and the gzip kilobytes in all.
 const VISIT_GZIP_KB: [(&str, &[&str], usize); 6] = [
     ("a leader", &[], 1_905),
-    ("the story", &["shared.", "later.", "lessons/index."], 3_290),
+    ("the story", &["shared.", "later.", "presentations/en."], 3_290),
     (
         "a puzzle",
         &["shared.", "later.", "lessons/practice.", "lessons/puzzles.figure-8.en."],
@@ -65,7 +65,7 @@ impl Size {
 pub type Sizes = BTreeMap<String, Size>;
 
 /// Files fetched once the cluster is running, or on first use.
-const ON_DEMAND: [&str; 19] = [
+const ON_DEMAND: [&str; 20] = [
     "attached.js",
     "cheats.tsv",
     "console.js",
@@ -81,6 +81,7 @@ const ON_DEMAND: [&str; 19] = [
     "later.css",
     "later.wasm",
     "picture.js",
+    "screen.js",
     "screenshot.png",
     "shared.wasm",
     "tools.wasm",
@@ -109,6 +110,7 @@ const LESSONS: &str = "lessons/";
 const COURSE: &str = "course";
 /// The directory of translations, each fetched only when its language is chosen.
 const TRANSLATIONS: &str = "words/";
+const PRESENTATIONS: &str = "presentations/";
 
 /// Whether the part must be loaded before the cluster can run.
 pub fn is_needed_to_start(name: &str) -> bool {
@@ -119,6 +121,7 @@ pub fn is_needed_to_start(name: &str) -> bool {
         && !name.starts_with(COURSE)
         && !name.starts_with(MANUAL)
         && !name.starts_with(TRANSLATIONS)
+        && !name.starts_with(PRESENTATIONS)
 }
 
 /// Everything up to a running cluster.

@@ -2,13 +2,13 @@
 
 use lab::{InProcess, Lab};
 use session_format::archive;
-use session_format::demonstration::{Draft, Question, Words};
+use session_format::demonstration::{Part, Question, Words};
 use session_input::{Action, ProcessAction, SessionInput};
 
 use crate::support::{TempDir, check_lessons, lessons_dir};
 
 /// Records inputs that are eight seconds apart. Each has its terminal, or is a click.
-fn record(scene: &str, inputs: Vec<SessionInput>) -> Draft {
+fn record(scene: &str, inputs: Vec<SessionInput>) -> Part {
     let course = publish::read(&lessons_dir()).expect("the built-in lessons").compile();
     let found = course.index.scenes.into_iter().find(|it| it.name == scene).unwrap_or_default();
     let mut session = InProcess::new(Lab::try_new(found.options.clone()).expect("valid options"));
@@ -23,7 +23,7 @@ fn record(scene: &str, inputs: Vec<SessionInput>) -> Draft {
         session.lab_mut().try_apply(input).expect("a valid input");
         session.run_until(session.lab().now() + 8_000_000);
     }
-    let mut draft = Draft::new(scene, &found.options);
+    let mut draft = Part::new(scene, &found.options);
     draft.record(&session.lab().log());
     assert_eq!(draft.steps.len(), count, "{draft:?}");
     draft
@@ -33,7 +33,7 @@ fn line(host: &str, line: &str) -> SessionInput {
     SessionInput::Exec { host: host.into(), line: line.into() }
 }
 
-fn assert_passes(draft: &Draft) {
+fn assert_passes(draft: &Part) {
     let words = Words { title: "Title".into(), goal: "Goal.".into(), not_yet: "no.".into() };
     let dir = TempDir::new("demonstration");
     let path = dir.0.join("saved.zip");

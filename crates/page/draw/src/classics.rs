@@ -2,7 +2,6 @@
 //!
 //! A move and its outcomes become a step of an explanation, so a scene is drawn like any replay.
 
-use board::whiteboard::Classic;
 use board::{Board, BoardMember, Event, LogEntry, Outcome, VoteRefusal};
 use primitives::{MessageKind, Role, fill};
 use timeline::facts::{ClusterState, MemberIndex, MemberState};
@@ -12,14 +11,13 @@ use world_view::{Frame, LogCell};
 
 use crate::{Replay, placeholder_frame};
 
-/// The position after a board's last move, as a replay with one step. Its caption also fits a move
-/// that is not the scene's own.
-pub fn replay(scene: Classic, board: &Board) -> Replay {
+/// The position after a board's last move, as a replay with one step. Its caption describes the move.
+pub fn replay(board: &Board) -> Replay {
     let outcomes = board.moves.last().map_or(&[][..], |it| &it.outcomes);
     let main = outcomes.iter().rev().max_by_key(|it| weight(&it.event));
     let state = state_of(board);
     let mut step = why_data::Step {
-        text: main.map_or_else(|| fill(scene.headlines()[0], &[]), Outcome::sentence),
+        text: main.map(Outcome::sentence).unwrap_or_default(),
         detail: None,
         before: state.clone(),
         state,

@@ -40,7 +40,6 @@ pub fn ask(logs: &Logs, kind: Kind, language: &Language) -> String {
         Kind::Safe => language.say("Which entries can never be lost?").into(),
         Kind::Play(None) => language.say("Play from the whiteboard").into(),
         Kind::Show(None) => language.say("Can this happen?").into(),
-        Kind::Classic(scene) => language.say(scene.describe()[0]).into(),
         Kind::Puzzle(goal) | Kind::Play(Some(goal)) | Kind::Show(Some(goal)) => match goal {
             Goal::Elect { member } => {
                 language.fill("Can {0} win the next election?", &[&logs.label(member)])
@@ -55,7 +54,6 @@ pub fn ask(logs: &Logs, kind: Kind, language: &Language) -> String {
 pub fn answer(answers: &Answers, kind: Kind, language: &Language) -> Answer {
     let text = match kind {
         Kind::Play(None) => String::new(),
-        Kind::Classic(scene) => language.say(scene.describe()[1]).into(),
         Kind::Violation | Kind::Show(None) => {
             describe_possibility(answers, &answers.possibility(), language)
         }

@@ -43,6 +43,11 @@ pub fn build(
 ) -> (Vec<BundleFile>, Indexes, Vec<Problem>) {
     clashes::drop_absent_lessons(&base, sources, &mut course);
     clashes::resolve(&mut base, &mut course);
+    if let Some(it) = course.presentations.first() {
+        let text = "a course's own presentations are not published; build the class in the editor";
+        let file = format!("presentations/{}/presentation.toml", it.id);
+        warn(Problem { file, line: 1, text: text.into() });
+    }
     course.warnings.drain(..).for_each(warn);
     course.drills = base.drills_with(course.drills);
     let contents = library::build_contents(&course);

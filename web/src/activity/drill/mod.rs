@@ -103,6 +103,11 @@ impl DrillState {
         self.is_lookup && self.phase != Phase::Passed
     }
 
+    /// Whether it belongs to an assignment without hints.
+    fn is_unaided(&self, state: &Workbench) -> bool {
+        state.page.learner.is_unaided_set(self.set.as_ref())
+    }
+
     pub(crate) fn screen(&self, state: &Workbench) -> Screen {
         let solution = self.drill.as_ref().map(|it| it.solution.as_str());
         let v2 = self.drill.as_ref().is_some_and(|it| it.api == 2);
@@ -115,7 +120,11 @@ impl DrillState {
             controls: Controls { is_calm, hides_faults: is_calm, ..Controls::default() },
             primary: (self.phase == Phase::Passed).then(|| DrillEvent::Next.into()),
             // A tip could answer a look-up.
-            tips: if self.hides_answer() { Tips::None } else { Tips::Within { v2, v3: !v2 } },
+            tips: if self.hides_answer() || self.is_unaided(state) {
+                Tips::None
+            } else {
+                Tips::Within { v2, v3: !v2 }
+            },
             withheld: solution
                 .filter(|_| !(self.is_over() || self.was_helped() || self.shows_solution))
                 .iter()

@@ -3,9 +3,13 @@
 use super::{DrillState, Phase};
 use crate::activity::event::{ActivityEvent, SessionEvent, Signal};
 use crate::activity::guide::step::Checks;
-use crate::activity::learner::add_drill_result;
+use crate::activity::learner::assignment::{
+    record_assigned_step, request_help, start_assignment_clock,
+};
 use crate::activity::learner::drill_results::Outcome;
 use crate::activity::learner::drill_set::{DrillSet, SET_KEY};
+use crate::activity::learner::progress::StepOutcome;
+use crate::activity::learner::{Coursework, Learner, add_drill_result};
 use crate::activity::link::{DrillLink, Link};
 use crate::activity::update::{Effect, Input, Start, Update};
 use crate::activity::workbench::Event;
@@ -64,7 +68,21 @@ impl DrillUpdate<'_> {
     }
 }
 
+impl Coursework for Rc<DrillState> {
+    fn assigned_step(&self, learner: &Learner) -> Option<(usize, String)> {
+        let set = self.set.as_ref()?;
+        Some((learner.classroom.active.as_ref()?.set_index(set)?, (set.at + 1).to_string()))
+    }
+
+    fn may_help(&self, learner: &Learner) -> bool {
+        !learner.is_unaided_set(self.set.as_ref())
+    }
+}
+
 fn update(update: &mut DrillUpdate<'_>, event: DrillEvent) {
+    if matches!(event, DrillEvent::Hint | DrillEvent::Solution) && !request_help(update) {
+        return;
+    }
     match event {
         DrillEvent::Hint => save_help(update, |drill| {
             let has_nudge = drill.pattern.as_ref().is_some_and(|it| !it.nudge.is_empty());
@@ -362,6 +380,7 @@ fn sync_after_seek(update: &mut DrillUpdate<'_>) {
 /// The drill's cluster is ready, so that of the set's next drill can be prepared.
 fn open_task(update: &mut DrillUpdate<'_>) {
     restore_help(update);
+    start_assignment_clock(update);
     let drill = update.drill();
     let Some(set) = drill.set.as_ref().filter(|_| drill.phase == Phase::Preparing) else { return };
     let mut patterns = update.state.page.library.patterns().iter();
@@ -421,6 +440,14 @@ fn record_outcome(update: &mut DrillUpdate<'_>, outcome: Outcome) {
     save_help(update, |drill| drill.is_recorded = true);
     let Some(drill) = first else { return };
     add_drill_result(update, &drill.id, outcome);
+    record_assigned_step(
+        update,
+        match outcome {
+            Outcome::Clean | Outcome::Mistaken => StepOutcome::Unaided,
+            Outcome::Hinted => StepOutcome::Helped,
+            Outcome::Failed => StepOutcome::Skipped,
+        },
+    );
 
     if let Some(mut set) = update.drill().set.clone() {
         set.drills.get_mut(set.at).into_iter().for_each(|it| it.1 = Some(outcome));

@@ -287,12 +287,13 @@ fn render_usual_way(drill: &Drill, pattern: &Pattern, values: &Values) -> Html {
 
 fn render_task_actions(props: &Props) -> Html {
     let Props { page, drill: drill_state, .. } = props;
+    let is_unaided = props.learner.is_unaided_set(drill_state.set.as_ref());
     html! {
         <>
             { button("drill-hint", say(if drill_state.shows_nudge { "Another hint" } else { "Hint" }))
-                .key("hint").class("hint-button").disabled(drill_state.shows_hint)
+                .key("hint").hidden(is_unaided).class("hint-button").disabled(drill_state.shows_hint)
                 .on_click(page.callback(DrillEvent::Hint)) }
-            { button("drill-solution", say("Solution")).key("solution").class("borderless")
+            { button("drill-solution", say("Solution")).key("solution").hidden(is_unaided).class("borderless")
                 .on_click(page.callback(DrillEvent::Solution)) }
             { render_reset_button(props) }
             { button("drill-skip", say(if drill_state.shows_solution { "Next" } else { "Skip" }))

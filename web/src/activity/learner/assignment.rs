@@ -3,6 +3,7 @@
 //! The assignment stays active across pages and tabs until the learner leaves it, so its code is
 //! kept in the browser's storage and not in the URL.
 
+use super::drill_set::DrillSet;
 use super::exam_store::{AssignedPlace, AttemptPlace};
 use super::progress::StepOutcome;
 use super::{Coursework, Learner, exam_store};
@@ -10,7 +11,8 @@ use crate::activity::link::Link;
 use crate::activity::update::Update;
 use crate::browser::storage::Stores;
 use crate::widgets::ByIdentity;
-use classroom::{Answer, Assignment, Item, Outcome, Submission, Work};
+use classroom::{Answer, Assignment, Item, Outcome, SET_DRILLS, Submission, Work};
+use drills::Pattern;
 use practice::{Attempt, Exam, Reference};
 use std::rc::Rc;
 
@@ -46,6 +48,12 @@ impl ClassroomState {
 }
 
 impl Learner {
+    /// Whether a set of drills belongs to an assignment without hints.
+    pub(crate) fn is_unaided_set(&self, set: Option<&DrillSet>) -> bool {
+        let both = self.classroom.active.as_ref().zip(set);
+        both.is_some_and(|(it, set)| !it.assignment.allows_hints && it.set_index(set).is_some())
+    }
+
     /// Whether the exam that was opened last is the assigned one.
     pub(crate) fn has_assigned_attempt(&self) -> bool {
         let both = self.classroom.active.as_ref().zip(self.exam.attempt.as_ref());
@@ -141,8 +149,9 @@ impl ActiveAssignment {
     /// The number of the learner whose result a text holds.
     pub(crate) fn find_by_result(&self, stores: &Stores, text: &str) -> Option<usize> {
         let results = Vec::from_iter(Submission::read_all(text.as_bytes()).into_iter().flatten());
+        let assignment = self.assignment.without_instructions();
         let is_theirs = |it: &ActiveAssignment| {
-            let own = (&it.assignment, it.work.name.trim(), it.work.started_ms.map(|ms| ms / 1000));
+            let own = (&assignment, it.work.name.trim(), it.work.started_ms.map(|ms| ms / 1000));
             results
                 .iter()
                 .any(|result| (&result.assignment, &*result.name, Some(result.started_s)) == own)
@@ -205,14 +214,40 @@ impl ActiveAssignment {
         self.assignment.exam() == Some(exam) && self.assignment.seed == seed
     }
 
-    /// The link that opens an item.
-    pub(crate) fn link(&self, item: &Item) -> Link {
-        match item.clone() {
+    /// The link that opens an item. A set of drills has none.
+    pub(crate) fn link(&self, item: &Item) -> Option<Link> {
+        Some(match item.clone() {
             Item::Lesson(id) => Link::lesson(id),
             Item::Incident(id) => Link::incident(id, self.assignment.seed),
             Item::Exam(id) => Link::exam(id, self.assignment.seed),
             Item::Puzzle(id) => Link::Puzzle(id),
-        }
+            Item::Drills(_) => return None,
+        })
+    }
+
+    /// Tells an assigned set from any other.
+    fn set_focus(&self, item: &Item) -> String {
+        format!("assigned.{}.{}.{}", self.assignment.seed, self.learner, item.name())
+    }
+
+    /// The set of the item with this index, at its first drill that is not done.
+    pub(crate) fn drill_set(&self, at: usize, patterns: &[Pattern]) -> Option<DrillSet> {
+        let item = self.assignment.items.get(at)?;
+        let own = Vec::from_iter(patterns.iter().filter(|it| it.topic.id() == item.id()));
+        let first = self.assignment.seed.checked_rem(own.len() as u64)? as usize;
+        let ids = own.iter().cycle().skip(first).take(SET_DRILLS).map(|it| it.id.clone());
+
+        // Help is remembered by drill and seed, so learners at one computer get other values.
+        let seed = self.assignment.seed.wrapping_add((self.learner * SET_DRILLS) as u64);
+        let mut set = DrillSet::new(&self.set_focus(item), ids.collect(), seed);
+        let is_pending = |step: usize| self.work.outcome(at, &step.to_string()).is_pending();
+        set.at = (1..=SET_DRILLS).position(is_pending).unwrap_or(0);
+        Some(set)
+    }
+
+    /// The index of the item that a set is.
+    pub(crate) fn set_index(&self, set: &DrillSet) -> Option<usize> {
+        self.assignment.items.iter().position(|it| self.set_focus(it) == set.focus)
     }
 
     pub(crate) fn attempt(&self, exam: &Exam) -> Attempt {

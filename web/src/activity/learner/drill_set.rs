@@ -14,7 +14,7 @@ pub(crate) const REVIEW: &str = "review";
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct DrillSet {
     /// Names what the learner chose to practise, without spaces. A link's set of one drill has none.
-    focus: String,
+    pub(super) focus: String,
     /// The seed of the first drill. Each following one has the next seed.
     seed: u64,
     /// The index of the current drill. After the last one, the set is finished.

@@ -84,7 +84,7 @@ pub(crate) fn update(update: &mut Update<'_, ()>, event: AssignmentEvent) {
 /// The next learner must not find this one's sessions.
 fn switch_learner(update: &mut Update<'_, ()>, next: Option<ActiveAssignment>) {
     if let Some(active) = update.learner().classroom.active.clone() {
-        let links = active.assignment.items.iter().map(|item| active.link(item));
+        let links = active.assignment.items.iter().filter_map(|item| active.link(item));
         update.push(Effect::End(links.collect()));
     }
     if update.learner().has_assigned_attempt() {

@@ -65,7 +65,7 @@ impl Coursework for Rc<LessonState> {
         let step = match learner.classroom.active.as_ref()?.assignment.items.get(at)? {
             Item::Lesson(_) => self.current_step().map_or("end", |it| &it.id),
             Item::Incident(_) => INCIDENT_STEP,
-            Item::Puzzle(_) | Item::Exam(_) => return None,
+            Item::Puzzle(_) | Item::Exam(_) | Item::Drills(_) => return None,
         };
         Some((at, step.into()))
     }

@@ -15,13 +15,11 @@ pub(super) fn record_help(update: &mut LessonUpdate<'_>) {
     }
 }
 
-/// The same for the step with this index, or else for all steps.
-pub(super) fn record_solutions_seen(update: &mut LessonUpdate<'_>, only: Option<usize>) {
+/// The same for all steps.
+pub(super) fn record_solutions_seen(update: &mut LessonUpdate<'_>) {
     let learning = Rc::clone(update.own);
     let steps = learning.lesson.iter().flat_map(|lesson| lesson.steps.iter().enumerate());
-    for (at, step) in
-        steps.filter(|it| learning.allows_help() && only.is_none_or(|only| only == it.0))
-    {
+    for (at, step) in steps.filter(|_| learning.allows_help()) {
         if at == learning.run.step_index && learning.demo_run.is_none() {
             record_help(update);
         } else if learning.step_outcome(&step.id, update.learner()) != Some(StepOutcome::Unaided) {

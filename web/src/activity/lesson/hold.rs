@@ -5,8 +5,8 @@
 
 use super::Phase;
 use super::update::LessonUpdate;
+use crate::activity::guide::player::wants_time;
 use frame::ToLab;
-use lesson_data::{CTRL_C, CTRL_D, LessonStep};
 use session_input::Action;
 
 /// The virtual time that a command gets during a hold. It is fixed, so that a slow browser loses no
@@ -62,36 +62,5 @@ pub(super) fn on_action_finished(update: &mut LessonUpdate<'_>, call: u64) {
 pub(super) fn end_for(update: &mut LessonUpdate<'_>, action: &Action) {
     if action.is_about_time() && !matches!(action, Action::Speed { .. }) && is_holding(update) {
         update.run_mut().is_holding = false;
-    }
-}
-
-/// The step's solution as the player enters it. Time passes between the player's lines, so those of a
-/// step that holds time are pasted together, up to the request that ends the hold.
-pub(super) fn solution_lines(step: &LessonStep) -> Vec<String> {
-    let is_key = |line: &str| line == CTRL_C || line == CTRL_D;
-    let is_last = |line: &str| is_key(line) || wants_time(line) || line.starts_with("etcdctl ");
-    let is_joined = |a: &String, b: &String| step.holds_time && !is_last(a) && !is_key(b);
-    step.solution.chunk_by(is_joined).map(|lines| lines.join("\n")).collect()
-}
-
-/// Whether a line controls time itself, or leaves a command running in the background.
-fn wants_time(line: &str) -> bool {
-    let controls = ["lab play", "lab run", "lab step", "lab hold"];
-    line.trim_end().ends_with('&') || controls.iter().any(|command| line.contains(command))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_held_steps_lines_are_pasted_together_and_not_past_a_key_or_a_pause() {
-        let solution = ["a", "b", CTRL_C, "c", "lab hold", "d"].map(String::from).to_vec();
-        let step = LessonStep { solution, ..LessonStep::default() };
-        assert_eq!(solution_lines(&step), step.solution);
-        let held = LessonStep { holds_time: true, ..step };
-        assert_eq!(solution_lines(&held), ["a\nb", CTRL_C, "c\nlab hold", "d"]);
-        let solution = ["a", "etcdctl get b", "c"].map(String::from).to_vec();
-        assert_eq!(solution_lines(&LessonStep { solution, ..held }), ["a\netcdctl get b", "c"]);
     }
 }

@@ -11,15 +11,14 @@ mod hold;
 pub(crate) mod incident;
 pub(crate) mod open;
 pub(crate) mod play;
-mod player;
 pub(crate) mod rewind;
 pub(crate) mod screen;
 pub(crate) mod sequence;
-pub(crate) mod slides;
 pub(crate) mod timed;
 pub(crate) mod update;
 pub(crate) mod view;
 
+use super::guide::player::{ConsoleStatus, Player};
 use super::guide::setup::SetupProgress;
 pub(crate) use super::guide::step::Phase;
 use super::guide::step::{Checks, HasStep};
@@ -36,7 +35,6 @@ use host_query::command_line::asks_for_help;
 use host_query::{AttemptOutcome, GoalView, Value};
 use lesson_data::library::Category;
 use lesson_data::{CardText, HighlightTarget, Lesson, LessonCard, LessonStep};
-pub(crate) use player::{ConsoleStatus, Player};
 use practice::{Experiment, Guidance, ShownCondition};
 use primitives::Sentence;
 use sequence::Watching;
@@ -113,17 +111,14 @@ pub(crate) struct Run {
     pub(crate) is_unfolded: bool,
     /// The solution was shown.
     pub(crate) is_helped: bool,
-    /// The presenter has revealed the answer, or at the end the summary.
-    pub(crate) is_revealed: bool,
-    pub(crate) presentation: slides::Presentation,
+
     /// The learner skipped the step, so its solution is played.
     pub(crate) is_skipped: bool,
     /// When the learner ran the experiment that the step offers.
     offered_us: Option<u64>,
     /// The `target` step is skipped once it is ready.
     skips_target: bool,
-    /// The step whose solution the lab plays for a presenter.
-    presented_step: Option<usize>,
+
     /// The script of a [`timed`] step has been played, which passes it.
     is_played: bool,
     /// The step to start at. Earlier steps are played invisibly.
@@ -211,7 +206,6 @@ impl LessonState {
             predicted: attempt.bet.filter(|_| attempt.is_marked),
             evidence: Some("".into()),
             is_explained: true,
-            is_revealed: true,
             ..Run::default()
         })
     }
@@ -228,11 +222,9 @@ impl LessonState {
         self.guidance(run)?.experiment.as_ref().filter(|_| is_pending)
     }
 
-    /// Whether a step's prediction is marked: after its experiment and its replay, and for a class
-    /// when the presenter says so.
-    pub(crate) fn is_marked(&self, run: &Run, is_presenting: bool) -> bool {
-        let is_due = if is_presenting { run.is_revealed } else { run.is_explained };
-        run.phase == Phase::Passed && is_due && self.pending_experiment(run).is_none()
+    /// Whether a step's prediction is marked: after its experiment and its replay.
+    pub(crate) fn is_marked(&self, run: &Run) -> bool {
+        run.phase == Phase::Passed && run.is_explained && self.pending_experiment(run).is_none()
     }
 
     /// Moves the active run to a step.
@@ -392,18 +384,6 @@ impl LessonState {
         self.answers.iter().all(Option::is_some)
     }
 
-    /// Whether the open lesson is at its quiz and summary.
-    pub(crate) fn is_at_end(&self) -> bool {
-        let is_lesson = self.category() == lesson_data::library::Category::Lessons;
-        is_lesson && self.lesson.is_some() && self.current_step().is_none()
-    }
-
-    /// Whether a presenter has an answer or the summary left to reveal. Only the learner answers an
-    /// assigned quiz.
-    pub(crate) fn can_conclude(&self) -> bool {
-        if self.is_quiz_answered() { !self.run.is_revealed } else { self.assigned_item().is_none() }
-    }
-
     /// The learner's lesson and step, as a link names them.
     pub(crate) fn lesson_and_step(&self) -> Option<(String, String)> {
         self.place_at(self.run.step_index.max(self.run.target))
@@ -441,16 +421,6 @@ impl Run {
         !self.player.is_done()
     }
 
-    /// Whether the step's solution has been played to its end.
-    pub(crate) fn has_played(&self) -> bool {
-        self.played_us > 0 || self.is_played
-    }
-
-    /// Whether this is the run of "Show me", which plays by itself.
-    pub(crate) fn is_showing_solution(&self) -> bool {
-        self.shows_solution
-    }
-
     pub(crate) fn is_playing_script(&self) -> bool {
         self.player.script.is_some()
     }
@@ -478,7 +448,7 @@ impl Run {
     /// Moves to a step and resets the per-step state.
     fn go_to_step(&mut self, step_index: usize) {
         let Run { target, shows_solution, is_fast, commands_when_ready, .. } = *self;
-        let Run { skips_target, presented_step, .. } = *self;
+        let skips_target = self.skips_target;
         // An incident's debrief still needs the figures of its step.
         let observed = Rc::clone(&self.observed);
         *self = Run {
@@ -487,7 +457,6 @@ impl Run {
             is_fast,
             commands_when_ready,
             skips_target,
-            presented_step,
             step_index,
             observed,
             ..Run::default()
@@ -520,13 +489,7 @@ impl Run {
 
     /// Who has done the step that has just passed.
     fn step_outcome(&self) -> StepOutcome {
-        if self.presented_step == Some(self.step_index) {
-            StepOutcome::Skipped
-        } else if self.has_seen_help() {
-            StepOutcome::Helped
-        } else {
-            StepOutcome::Unaided
-        }
+        if self.has_seen_help() { StepOutcome::Helped } else { StepOutcome::Unaided }
     }
 }
 

@@ -8,6 +8,7 @@ use super::exam::{self, TaskRef};
 use super::rewind::step_index;
 use super::update::{LessonEvent, LessonUpdate};
 use super::{LessonState, localised_card_text, missing_step_notice, timed};
+use crate::activity::guide::player::is_timed;
 use crate::activity::handle::PageRequest;
 use crate::activity::learner::Learner;
 use crate::activity::learner::next::Course;
@@ -164,7 +165,7 @@ pub(super) fn on_loaded(update: &mut LessonUpdate<'_>, (lesson, guidance): Loade
 
     let card = library.cards().iter().find(|it| it.id == lesson.id);
     learning.link.lesson.clone_from(&lesson.id);
-    learning.is_demonstration = timed::is_timed(&lesson) || card.is_some_and(is_demonstration);
+    learning.is_demonstration = is_timed(&lesson) || card.is_some_and(is_demonstration);
     learning.terms = Terms::of(&lesson.id, &learner);
     learning.answers = vec![None; lesson.quiz.len()];
     learning.exam.task = TaskRef::find(&lesson.id, &library).map(|it| ByIdentity(Rc::new(it)));
@@ -186,13 +187,10 @@ pub(super) fn on_loaded(update: &mut LessonUpdate<'_>, (lesson, guidance): Loade
 }
 
 /// Continues the learner's newest session of the lesson, or the newest at a named step. Returns false
-/// if there is none. A presentation starts at its beginning.
+/// if there is none.
 fn continue_stored(update: &mut LessonUpdate<'_>, step: Option<&str>) -> bool {
     let learning = Rc::clone(update.own);
-    let is_start = step.is_none() && update.state.page.is_presenting;
-    let Some(lesson) =
-        learning.lesson.as_ref().filter(|_| !is_start && learning.exam.task.is_none())
-    else {
+    let Some(lesson) = learning.lesson.as_ref().filter(|_| learning.exam.task.is_none()) else {
         return false;
     };
     let is_its = |link: &LessonLink| {
@@ -244,7 +242,7 @@ pub(super) fn start(update: &mut LessonUpdate<'_>, target: usize) {
     update.env.stores.remove(stored::LAST_KEY);
 
     // A timed lesson must begin just like the scene in which it was recorded.
-    let script = Some(lesson.start.join("\n")).filter(|_| timed::is_timed(&lesson));
+    let script = Some(lesson.start.join("\n")).filter(|_| is_timed(&lesson));
     let opening = script.and_then(|script| Scene { script, ..Scene::default() }.opening());
     update.push(Effect::Start(Start {
         options: lesson.options.clone(),
@@ -255,8 +253,7 @@ pub(super) fn start(update: &mut LessonUpdate<'_>, target: usize) {
 
 pub(super) fn on_started(update: &mut LessonUpdate<'_>) {
     let learning = Rc::clone(update.own);
-    let timed =
-        learning.lesson.as_ref().filter(|it| timed::is_timed(it) && !learning.run.is_recorded);
+    let timed = learning.lesson.as_ref().filter(|it| is_timed(it) && !learning.run.is_recorded);
     if let Some(lesson) = timed {
         for message in timed::approach(lesson, 0, update.next_call()) {
             update.send(message);
@@ -322,7 +319,7 @@ impl LessonState {
     /// The lesson to offer at the end of this one. A demonstration leads to none.
     pub(crate) fn following<'p>(&self, page: &'p PageState) -> Option<&'p LessonCard> {
         let is_over = |it: &&Rc<Lesson>| self.run_to_render().step_index >= it.steps.len();
-        let lesson = self.lesson.as_ref().filter(is_over).filter(|it| !timed::is_timed(it))?;
+        let lesson = self.lesson.as_ref().filter(is_over).filter(|it| !is_timed(it))?;
         let course = Course::of(page)?;
         course.after(course.card(&lesson.id)?)
     }

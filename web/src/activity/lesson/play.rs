@@ -5,7 +5,6 @@
 //! therefore do not carry over. The same happens if a skipped step's solution fails because the
 //! learner has waited for too long.
 
-use super::hold::solution_lines;
 use super::rewind::{
     END_STEP_ID, restart_at, restart_step, step_index, sync_after_seek, sync_step_with_log,
 };
@@ -15,6 +14,7 @@ use super::update::{
 };
 use super::{ConsoleStatus, Phase, Player, Run, exam, hold, missing_step_notice, sequence, timed};
 use crate::activity::event::SessionEvent;
+use crate::activity::guide::player::{SETTLE_COMMAND, is_timed, join_held_lines};
 use crate::activity::guide::step::Checks;
 use crate::activity::learner::assignment::start_assignment_clock;
 use crate::activity::learner::progress::Attempt;
@@ -41,8 +41,6 @@ const SETTLE_US: u64 = 40_000_000;
 const PATIENCE_US: u64 = 3_000_000;
 /// A set-up waits this long for an earlier step to pass: the longest `settle_s` that a step can have.
 const EARLIER_STEP_US_MAX: u64 = 600_000_000;
-/// Lets the cluster settle after the first election, before any lines are played.
-const SETTLE_COMMAND: &str = "sleep 1";
 
 pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEvent) {
     let learning = Rc::clone(update.own);
@@ -90,7 +88,6 @@ pub(crate) fn on_session_event(update: &mut LessonUpdate<'_>, event: &SessionEve
             if run.is_playing() {
                 advance_player(update);
             }
-            super::slides::on_frame(update);
             if can_evaluate && update.run().checks.is_due(&update.state.session.frame) {
                 request_evaluation(update);
             }
@@ -161,7 +158,7 @@ pub(super) fn restore_speed(update: &mut LessonUpdate<'_>) {
 pub(super) fn play_setup(update: &mut LessonUpdate<'_>) {
     let Some(lesson) = update.learning().lesson.clone() else { return };
     // The set-up of a timed lesson is its session's opening, and the time until its first command.
-    if timed::is_timed(&lesson) {
+    if is_timed(&lesson) {
         speed_up(update);
         return timed::play(update, 0, true);
     }
@@ -187,7 +184,7 @@ pub(super) fn advance_player(update: &mut LessonUpdate<'_>) {
         return;
     }
 
-    let status = console_status(update);
+    let status = ConsoleStatus::of(&update.state.session.frame);
     let run = update.run_mut();
     let was_playing = run.is_playing();
     match run.player.next_line(status) {
@@ -234,19 +231,8 @@ pub(super) fn enter_player_line(update: &mut LessonUpdate<'_>, line: String, is_
 }
 
 pub(super) fn mark_line_entered(update: &mut LessonUpdate<'_>, call: u64) {
-    let status = console_status(update);
+    let status = ConsoleStatus::of(&update.state.session.frame);
     update.run_mut().player.mark_entered(call, status);
-}
-
-fn console_status(update: &LessonUpdate<'_>) -> ConsoleStatus {
-    let frame = &update.state.session.frame;
-    let host = frame.hosts.first();
-    ConsoleStatus {
-        now_us: frame.time_us,
-        is_busy: host.is_some_and(|host| host.busy),
-        is_reading: host.is_some_and(|host| host.reading),
-        is_paused: frame.held,
-    }
 }
 
 /// Begins a step, or shows the lesson's end.
@@ -391,11 +377,7 @@ fn on_step_ready(update: &mut LessonUpdate<'_>) {
         play_solution(update, &step, is_earlier);
     } else if let count @ 1.. = std::mem::take(&mut update.run_mut().commands_when_ready) {
         update.learning_mut().has_returned = false;
-        if timed::is_open(update) {
-            timed::play(update, count, false)
-        } else {
-            play_solution(update, &step, false)
-        }
+        timed::play(update, count, false);
     }
 }
 
@@ -407,7 +389,7 @@ pub(super) fn play_solution(
     if timed::is_open(update) {
         return timed::play(update, timed::ALL_COMMANDS, is_quiet);
     }
-    update.run_mut().player = Player::new(&solution_lines(step), is_quiet);
+    update.run_mut().player = Player::new(&join_held_lines(step), is_quiet);
     advance_player(update);
 }
 

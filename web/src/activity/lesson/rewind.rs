@@ -1,22 +1,20 @@
-//! Connects lessons to the session's branches: Reset step, Show me, a presenter's way back, and
-//! following a seek. Pure.
+//! Connects lessons to the session's branches: Reset step, Show me, and following a seek. Pure.
 //!
 //! Reset step and Show me need the state that the lesson's own solutions produce, because the
 //! learner's earlier commands may be why the step cannot be solved. They branch off at the latest
 //! step that began in such a clean state, and play the remaining solutions from there.
 
 use super::help::record_help;
-use super::play::{begin_step, restore_speed, show_step, speed_up};
+use super::play::{restore_speed, show_step, speed_up};
 use super::sequence::Watching;
-use super::slides::Slide;
 use super::update::{LessonUpdate, record_outcome};
 use super::{Phase, Player, Run, timed};
 use crate::activity::learner::assignment::request_help;
 use crate::activity::learner::progress::StepOutcome;
 use crate::activity::update::Effect;
+use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::terminal::TerminalEvent;
-use crate::activity::workbench::{Event, Workbench};
 use crate::session::branches::{Branch, BranchEvent, SeekTarget};
 use lesson_data::{CTRL_C, CTRL_D, Lesson};
 use primitives::Micros;
@@ -42,7 +40,7 @@ fn find_clean_start(
     inputs: &[RecordedInput],
     target: usize,
 ) -> Option<(usize, Moment)> {
-    if timed::is_timed(lesson) {
+    if crate::activity::guide::player::is_timed(lesson) {
         return inputs.iter().enumerate().rev().find_map(|(index, input)| {
             let SessionInput::StepBegins { id } = &input.what else { return None };
             let at = step_index(lesson, id).filter(|at| *at <= target)?;
@@ -166,77 +164,6 @@ pub(super) fn skip_on_new_branch(update: &mut LessonUpdate<'_>, at: usize) {
     }
 }
 
-/// Takes the text and the cluster back together: from a step's outcome to its beginning, and from there
-/// to the outcome of the step before. On a new branch, the lesson can go on from either.
-pub(super) fn go_to_previous_slide(update: &mut LessonUpdate<'_>) {
-    let learning = update.learning();
-    let run = &learning.run;
-    let is_ready = run.phase != Phase::Preparing
-        && run.step_index >= run.target
-        && learning.demo_run.is_none()
-        && update.state.session.seeking.is_none();
-    if !is_ready || !learning.is_guiding() || hide_conclusion(update) {
-        return;
-    }
-
-    let run = update.run();
-    let is_untouched = run.attempts.is_empty() && !run.is_playing();
-    let Some(at) = run.step_index.checked_sub(is_untouched.into()) else { return };
-    let branches = &update.state.session.branches;
-    let inputs = branches.applied_inputs();
-    let begins_step = |it: &RecordedInput| matches!(it.what, SessionInput::StepBegins { .. });
-    let last_start = |end: usize| inputs[..end].iter().rposition(begins_step);
-    let end = if is_untouched { last_start(inputs.len()).unwrap_or(0) } else { inputs.len() };
-    let Some(start) = last_start(end) else { return };
-
-    // A step that only a set-up has played is shown from its beginning.
-    let shows_outcome =
-        is_untouched && inputs[start..end].iter().any(|it| it.what == SessionInput::StepPassed);
-    let moment = if shows_outcome {
-        Moment { time_us: inputs[end].time_us, inputs: end as u32 }
-    } else {
-        Moment { time_us: inputs[start].time_us, inputs: start as u32 + 1 }
-    };
-    seek_on_fork(update, moment);
-    if !shows_outcome {
-        let run = Run::new(at, false);
-        update.learning_mut().run = Run { step_index: at, is_rewinding: true, ..run };
-    }
-}
-
-/// Goes back from the summary, or within the quiz. Returns false at its first question.
-fn hide_conclusion(update: &mut LessonUpdate<'_>) -> bool {
-    let learning = update.learning_mut();
-    if !learning.is_at_end() || learning.answers.is_empty() {
-        return false;
-    }
-    let is_summary = std::mem::take(&mut learning.run.is_revealed);
-    let shows_answer = learning.run.presentation.slide == Slide::Conclusion && !is_summary;
-    let is_own = learning.assigned_item().is_none();
-    let Some(answer) = learning.answers.iter_mut().rfind(|it| it.is_some()).filter(|_| is_own)
-    else {
-        return is_summary;
-    };
-    answer.take_if(|_| shows_answer);
-    learning.run.presentation.slide = if shows_answer { Slide::Opening } else { Slide::Conclusion };
-    true
-}
-
-/// Shows a passed step as the presenter left it. After a later step, that is its last slide.
-fn restore_outcome(update: &mut LessonUpdate<'_>, is_other_step: bool) {
-    let run = update.run_mut();
-    run.is_played = true;
-    run.evidence.get_or_insert_default();
-    if is_other_step {
-        run.show_last_slide();
-    }
-    let slide = run.presentation.slide;
-    super::slides::show(update, slide);
-    if let Some(step) = update.learning().current_step() {
-        update.state.show_highlights(&step.highlights.clone());
-    }
-}
-
 /// "Show me": plays the step's solution on a temporary branch.
 pub(super) fn start_solution_demo(update: &mut LessonUpdate<'_>) {
     if update.learning().demo_run.is_some() || !request_help(update) {
@@ -247,25 +174,6 @@ pub(super) fn start_solution_demo(update: &mut LessonUpdate<'_>) {
     record_help(update);
     update.learning_mut().demo_run = Some(copy);
     update.state.reduce(Event::Show(Pane::Lesson));
-}
-
-/// Opens the first step on the temporary branch of "Show me", where nothing is recorded.
-pub(super) fn start_preview(update: &mut LessonUpdate<'_>) {
-    let run = &update.learning().run;
-    let is_settled =
-        run.phase != Phase::Preparing && run.step_index >= run.target && !run.is_playing();
-    if update.learning().demo_run.is_some() {
-        end_solution_demo(update);
-    } else if is_settled && update.learning().assigned_item().is_none() {
-        let run = branch_aside(update, 0).map(|it| Run { shows_solution: false, ..it });
-        update.learning_mut().demo_run = run;
-    }
-}
-
-pub(super) fn preview_next_step(update: &mut LessonUpdate<'_>) {
-    if let Some(at) = update.learning().demo_run.as_ref().map(|run| run.step_index) {
-        begin_step(update, at + 1);
-    }
 }
 
 /// Starts a temporary branch for a step's solution, and notes the learner's moment.
@@ -312,7 +220,7 @@ pub(super) fn sync_after_seek(update: &mut LessonUpdate<'_>) {
     let run = update.run().clone();
     if run.is_rewinding {
         // The class has seen the output of a demonstration's earlier steps, and may still need it.
-        if !timed::is_open(update) && !update.state.page.is_presenting {
+        if !timed::is_open(update) {
             update.state.reduce(TerminalEvent::ClearTerminals);
         }
         update.run_mut().is_rewinding = false;
@@ -337,49 +245,6 @@ pub(super) fn sync_after_seek(update: &mut LessonUpdate<'_>) {
         update.state.reduce(Event::Branches(BranchEvent::DropNewest));
     }
     sync_step_with_log(update);
-}
-
-/// Whether the commands are lines of a solution, in its order.
-pub(super) fn is_part_of(solution: &[String], commands: &[String]) -> bool {
-    let mut wanted = solution.iter().flat_map(|it| it.lines());
-    commands.iter().flat_map(|it| it.lines()).all(|line| wanted.any(|it| it.trim() == line.trim()))
-}
-
-/// Undoes a presenter's asides after the step was passed. Returns false if there are none.
-pub(super) fn return_to_outcome(update: &mut LessonUpdate<'_>) -> bool {
-    let Some((at, time_us)) = update.learning().find_aside_after_outcome(update.state) else {
-        return false;
-    };
-    seek_on_fork(update, Moment { time_us, inputs: at as u32 });
-    true
-}
-
-impl super::LessonState {
-    /// The index and the time of the first input after the pass that is not one of the solution's.
-    pub(crate) fn find_aside_after_outcome(&self, state: &Workbench) -> Option<(usize, Micros)> {
-        let step = self.current_step().filter(|_| self.is_presented(state))?;
-        let inputs = state.session.branches.applied_inputs();
-        let is_mark = |it: &RecordedInput| {
-            matches!(it.what, SessionInput::StepBegins { .. } | SessionInput::StepPassed)
-        };
-        let passed = inputs
-            .iter()
-            .rposition(is_mark)
-            .filter(|at| inputs[*at].what == SessionInput::StepPassed)?;
-        let is_aside = |input: &RecordedInput| match &input.what {
-            SessionInput::HiddenExec { .. } | SessionInput::Manual(_) => false,
-            other => other.command().is_some_and(|it| !is_part_of(&step.solution, &[it])),
-        };
-        (passed..inputs.len()).find(|at| is_aside(&inputs[*at])).map(|at| (at, inputs[at].time_us))
-    }
-}
-
-fn seek_on_fork(update: &mut LessonUpdate<'_>, moment: Moment) {
-    let branches = &update.state.session.branches;
-    let target = SeekTarget { branch: branches.all.len(), moment, plays: false };
-    let fork = branches.fork(branches.current, moment);
-    update.state.reduce(Event::Branches(BranchEvent::Add(fork)));
-    update.push(Effect::Seek(target));
 }
 
 /// The commands that were visibly entered since the last step began.
@@ -426,9 +291,6 @@ pub(super) fn sync_step_with_log(update: &mut LessonUpdate<'_>) {
         update.state.reduce(Event::StepChanged);
         update.state.reduce(Event::KeyPrefix(prefix));
         update.push(Effect::UpdateUrl);
-    }
-    if is_passed && update.state.page.is_presenting {
-        restore_outcome(update, is_other);
     }
 }
 

@@ -3,7 +3,7 @@
 use super::sequence::Onward;
 use super::update::LessonEvent;
 use super::{LessonState, Phase, Run};
-use crate::activity::screen::{Controls, Replays, Screen, Stage, Tips};
+use crate::activity::screen::{Controls, Replays, Screen, Stage, Tips, spot_tokens};
 use crate::activity::workbench::Workbench;
 use crate::activity::workbench::layout::{Layout, Pane};
 use crate::session::replay::leader;
@@ -215,8 +215,7 @@ impl LessonState {
     }
 
     pub(crate) fn screen(&self, state: &Workbench) -> Screen {
-        let is_presenting = state.page.is_presenting;
-        let is_calm = !is_presenting;
+        let is_calm = !state.page.is_presenting;
         let screen = Screen {
             has_guide: true,
             has_guide_pane: true,
@@ -242,7 +241,7 @@ impl LessonState {
         Screen {
             has_result: is_lesson && run.phase == Phase::Passed,
             is_passed: run.phase == Phase::Passed,
-            ends_pause: self.awaits_bet() || super::timed::is_timed(lesson),
+            ends_pause: self.awaits_bet() || crate::activity::guide::player::is_timed(lesson),
             spots: self.highlight_tokens(),
             points_at_diagram: is_lesson
                 && step.is_some_and(|step| {
@@ -261,8 +260,7 @@ impl LessonState {
             .filter(|_| is_lesson),
             tips: self.tips(&lesson.steps[..reached], state),
             withheld: self.withheld_lines(run),
-            // A slide has its own replay.
-            replays: if is_watchable && !is_presenting { Replays::Play } else { Replays::Skip },
+            replays: if is_watchable { Replays::Play } else { Replays::Skip },
             shows_values: spots.next() == Some(&HighlightTarget::Messages)
                 && spots.all(|it| !is_about_raft(it) && *it != HighlightTarget::Log),
             words: step
@@ -275,14 +273,7 @@ impl LessonState {
     fn highlight_tokens(&self) -> Option<String> {
         let run = self.active_run();
         let step = self.current_step().filter(|_| run.step_index >= run.target)?;
-        let word = |spot: &HighlightTarget| match spot {
-            HighlightTarget::Leader => "leader".into(),
-            HighlightTarget::Member(name) => format!("member-{name}"),
-            HighlightTarget::Link(from, to) => format!("member-{from} member-{to}"),
-            HighlightTarget::Clock => "clock".into(),
-            _ => String::new(),
-        };
-        Some(Vec::from_iter(step.highlights.iter().map(word)).join(" "))
+        Some(spot_tokens(&step.highlights))
     }
 
     /// The height of the tallest view of any step.
@@ -337,12 +328,12 @@ impl LessonState {
                 .next_command()
                 .and_then(|it| find_action(&it, &state.session.diagram.stable_frame)),
             is_betting: self.awaits_bet() && !has_passed,
-            needs_quorum: has_spot(HighlightTarget::Quorum),
-            needs_logs: has_spot(HighlightTarget::Log),
+
             hides_faults: !is_in_use
                 && introduced.is_some_and(|steps| !steps.iter().any(uses_faults)),
             ..Controls::default()
-        };
+        }
+        .with_highlights(step.map_or(&[], |it| &it.highlights));
         let needs_time =
             has_spot(HighlightTarget::Clock) || TIME_LABELS.iter().any(|it| controls.names(it));
         Controls { needs_time, ..controls }

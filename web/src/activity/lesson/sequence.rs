@@ -79,9 +79,8 @@ impl LessonState {
     pub(crate) fn onward(&self, state: &Workbench) -> Onward {
         let run = self.active_run();
         let walkthrough = state.session.diagram.walkthrough.as_ref();
-        let is_due = run.watching == Watching::Due && !state.page.is_presenting;
-        let is_asking =
-            state.session.is_explaining() && walkthrough.is_none() && !state.page.is_presenting;
+        let is_due = run.watching == Watching::Due;
+        let is_asking = state.session.is_explaining() && walkthrough.is_none();
         // The learner's changes can keep the offer from ever showing the answer.
         let is_spent = matches!(run.attempt, AttemptOutcome::Ended | AttemptOutcome::Failed(_))
             && run.offered_us.is_some_and(|it| run.checks.checked_us > it + OFFER_US);
@@ -109,12 +108,11 @@ impl LessonState {
 pub(super) fn on_result(update: &mut LessonUpdate<'_>) {
     let learning = update.learning();
     let run = learning.active_run();
-    let is_presenting = update.state.page.is_presenting;
     let has_result = !run.is_skipped && learning.pending_experiment(run).is_none();
-    let is_due = learning.has_walkthrough(run) && run.watching != Watching::Over && !is_presenting;
+    let is_due = learning.has_walkthrough(run) && run.watching != Watching::Over;
     let is_replaying =
         update.state.session.diagram.replays.is_under_way() && update.env.shows_diagram;
-    let waits = !is_presenting && is_replaying && learning.is_about_replay(run);
+    let waits = is_replaying && learning.is_about_replay(run);
     let highlights = learning.current_step().map_or(&[][..], |step| &step.highlights);
     let opens_members = has_result && highlights.contains(&HighlightTarget::Membership);
 
@@ -230,9 +228,6 @@ pub(super) fn run_experiment(update: &mut LessonUpdate<'_>) {
 
 /// A new phase removes the controls of the last one, of which one may have had the focus.
 pub(super) fn keep_focus(update: &mut LessonUpdate<'_>) {
-    if update.state.page.is_presenting {
-        return;
-    }
     let is_typing = update.onward() == Onward::Task && !update.state.has_small_screen();
     let selector =
         if is_typing { "#console-input" } else { ".lesson-onward, [data-testid=lesson-title]" };

@@ -1,15 +1,17 @@
 //! Plays a *timed* lesson, whose solutions give each line its virtual time with `lab run`. Pure.
 //!
 //! Time stands still between the steps, and the conductor stops at each line's time, so the run is the
-//! same however long the presenter talks. Typing or clicking the script's next command plays it. Any
+//! same however long the learner reads. Typing or clicking the script's next command plays it. Any
 //! other input *leaves the script* and lets time run. Reset step returns to it, on a branch.
 
 use super::update::{LessonEvent, LessonUpdate};
 use super::{LessonState, Phase, Player};
+use crate::activity::guide::player::{Cue, Script, is_timed, shown_solution};
 use crate::activity::update::Effect;
 use crate::activity::workbench::Workbench;
 use crate::session::HOST;
 use frame::ToLab;
+use lesson_data::presentation::parse_time;
 use lesson_data::{Lesson, LessonStep, Question};
 use primitives::Micros;
 use session_format::demonstration::is_hidden;
@@ -20,47 +22,11 @@ use std::collections::VecDeque;
 /// fits into it.
 const LINGER_US: Micros = 2_200_000;
 
-/// Lines that are pasted together, and the time at which the next ones are due.
-#[derive(Clone, Debug, Default, PartialEq)]
-struct Cue {
-    lines: String,
-    until_us: Micros,
-}
-
-impl Cue {
-    fn is_shown(&self) -> bool {
-        !self.lines.is_empty() && !is_hidden(&self.lines)
-    }
-}
-
 /// As a number of commands to play: the rest of the step.
 pub(super) const ALL_COMMANDS: usize = usize::MAX;
 
-/// The part of a step's solution that has yet to be played.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Script {
-    /// The first has been entered.
-    cues: VecDeque<Cue>,
-    /// How many more of the shown cues the user has asked for.
-    requested: usize,
-    /// The last time at which the terminal was busy. `None` once the wait runs at full speed.
-    busy_us: Option<Micros>,
-}
-
-fn parse_time(line: &str) -> Option<Micros> {
-    let time_ms: u64 = line.strip_prefix("lab run ")?.strip_suffix("ms")?.parse().ok()?;
-    time_ms.checked_mul(1000)
-}
-
-/// The first cue has no lines. Empty unless the solution begins and ends with a time.
 fn cues(step: &LessonStep) -> Vec<Cue> {
-    let cue = |lines: &[String]| {
-        let (last, lines) = lines.split_last()?;
-        Some(Cue { lines: lines.join("\n"), until_us: parse_time(last)? })
-    };
-    let cues = step.solution.split_inclusive(|line| parse_time(line).is_some()).map(cue);
-    let cues: Option<Vec<Cue>> = cues.collect();
-    cues.filter(|it| it.first().is_some_and(|first| first.lines.is_empty())).unwrap_or_default()
+    crate::activity::guide::player::cues(&step.solution)
 }
 
 /// The time of a step's first line. The end of the lesson follows the last step.
@@ -69,12 +35,6 @@ fn start_us(lesson: &Lesson, at: usize) -> Option<Micros> {
         Some(step) => parse_time(step.solution.first()?),
         None => parse_time(lesson.steps.last()?.solution.last()?),
     }
-}
-
-pub(crate) fn is_timed(lesson: &Lesson) -> bool {
-    let has_time = |line: Option<&String>| line.and_then(|it| parse_time(it)).is_some();
-    let is_timed = |it: &LessonStep| has_time(it.solution.first()) && has_time(it.solution.last());
-    !lesson.steps.is_empty() && lesson.steps.iter().all(is_timed)
 }
 
 /// The order in which a question's options are shown. A demonstration keeps the teacher's.
@@ -88,13 +48,6 @@ pub(crate) fn option_order(
         return (0..question.options.len()).collect();
     }
     lesson_data::library::option_order(question, &lesson.id, place, at)
-}
-
-/// A step's solution as people read it.
-pub(crate) fn shown_solution(step: &LessonStep) -> Vec<String> {
-    let has_times = !cues(step).is_empty();
-    let is_shown = |line: &&String| !has_times || (parse_time(line).is_none() && !is_hidden(line));
-    step.solution.iter().filter(is_shown).cloned().collect()
 }
 
 /// How many of a step's cues have been entered, if the inputs are just the script's lines, each at its
@@ -122,7 +75,7 @@ pub(super) fn position(
 }
 
 impl LessonState {
-    /// Whether the open lesson is timed or presented, and its step can no longer go as it was written.
+    /// Whether the open lesson is timed, and its step can no longer go as it was written.
     pub(crate) fn has_left_script(&self, state: &Workbench) -> bool {
         let run = self.active_run();
         let is_waiting = matches!(run.phase, Phase::Open | Phase::Passed)
@@ -130,15 +83,7 @@ impl LessonState {
             && state.session.seeking.is_none()
             && self.current_step().is_some();
         let at = run.step_index + usize::from(run.phase == Phase::Passed);
-        let has_aside = || {
-            let commands = super::rewind::commands_of_step(state.session.branches.applied_inputs());
-            let is_own = self.is_presented(state) && self.assigned_item().is_none();
-            is_own
-                && self
-                    .current_step()
-                    .is_some_and(|step| !super::rewind::is_part_of(&step.solution, &commands))
-        };
-        is_waiting && self.is_on_script(state, at).map_or_else(has_aside, |is_on| !is_on)
+        is_waiting && self.is_on_script(state, at) == Some(false)
     }
 
     /// `None` unless a timed lesson is open.

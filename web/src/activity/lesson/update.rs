@@ -7,11 +7,11 @@ use super::play::begin_step;
 use super::rewind::{adopt_solution_demo, restart_at};
 use super::screen::Lead;
 use super::sequence::{Onward, Watching};
-use super::slides::Slide;
 use super::{
-    LessonState, Phase, Run, exam, hold, open, play, progress_id, rewind, sequence, slides, timed,
+    LessonState, Phase, Run, exam, hold, open, play, progress_id, rewind, sequence, timed,
 };
 use crate::activity::event::{ActivityEvent, Signal};
+use crate::activity::guide::player::shown_solution;
 use crate::activity::learner::assignment::{record_assigned_step, request_help};
 use crate::activity::learner::progress::{Attempt, Progress, StepOutcome};
 use crate::activity::link::Link;
@@ -39,29 +39,19 @@ pub(crate) enum LessonEvent {
     /// Goes on, even if the explanation has not been shown.
     NextStep,
     Skip,
-    /// Plays the solution in the learner's session, so that a presenter need not type.
-    PlaySolution,
-    /// The presenter window shows the solution of this step, or else the handout shows all.
-    SolutionsSeen(Option<usize>),
+    /// The handout shows all solutions.
+    SolutionsSeen,
     /// Starts the step with this index again, from the lesson's end.
     Redo(usize),
     /// **Run** below a block of commands.
     RunBlock(Vec<String>),
     /// Undoes what was done outside the script of a timed lesson.
     ReturnToScript,
-    /// The presenter goes to a slide of the passed step.
-    ShowSlide(Slide),
-    ReplayBuilt(Option<Rc<draw::Replay>>),
-    /// The presenter reveals the next answer of the quiz, or else the summary.
-    Conclude,
-    /// The presenter goes back from a step's first slide, or in the quiz.
-    PreviousSlide,
+
     /// Starts and ends "Show me".
     ShowSolution,
     EndSolution,
-    /// Plays the lesson for its slides, until `EndSolution`. It does nothing while the session is busy.
-    Preview,
-    PreviewNextStep,
+
     ResetStep,
     ResetLesson,
     /// Shows the earlier step with this index for reading. Any other returns to the open step.
@@ -75,8 +65,6 @@ pub(crate) enum LessonEvent {
     Leave,
     Exam(ExamEvent),
 
-    /// The presenter mode begins or ends.
-    Present(bool),
     /// A line's delay is over. The number is that of the seeks before it.
     PlayerLineDue(u32, String),
     PlayerLineEntered(u64),
@@ -141,30 +129,20 @@ fn on_signal(update: &mut LessonUpdate<'_>, signal: Signal) {
         Signal::Attempt(command) => record_attempt(update, command),
         Signal::LineEntered(line) => {
             timed::leave(update);
-            if !slides::run_aside(update) {
-                hold::run_line(update, &line);
-            }
+            hold::run_line(update, &line);
         }
         Signal::ActionChosen(action) => {
             update.learning_mut().has_returned = false;
             if !action.is_about_time() {
                 timed::leave(update);
-                slides::run_aside(update);
-            } else if !matches!(action, Action::Speed { .. }) {
-                slides::set_time_manual(update, true);
             }
             hold::end_for(update, &action);
         }
         Signal::FollowScript => timed::request(update, 1),
-        Signal::Unattended => release_time(update),
+        Signal::Unattended => hold::release(update),
         Signal::TipRevealed => record_help(update),
         Signal::Revisited(_) | Signal::EmptyLine | Signal::ViewOpened => {}
     }
-}
-
-fn release_time(update: &mut LessonUpdate<'_>) {
-    hold::release(update);
-    slides::release_time(update);
 }
 
 /// In an assignment, an explanation counts as a hint.
@@ -212,16 +190,7 @@ pub(super) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
         },
         LessonEvent::NextStep => go_to_next_step(update),
         LessonEvent::Skip => skip_step(update),
-        // If returning has not helped, the lesson's times cannot be kept at all.
-        LessonEvent::PlaySolution if must_return(update) && !update.learning().has_returned => {
-            let was_played = update.run().is_played;
-            return_to_script(update);
-            if !was_played {
-                update.run_mut().commands_when_ready = timed::ALL_COMMANDS;
-                mark_presented(update);
-            }
-        }
-        LessonEvent::SolutionsSeen(only) => record_solutions_seen(update, only),
+        LessonEvent::SolutionsSeen => record_solutions_seen(update),
         LessonEvent::Redo(at) => {
             update.push(Effect::PushHistory);
             restart_at(update, at);
@@ -229,19 +198,10 @@ pub(super) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
         LessonEvent::RunBlock(lines) => run_block(update, lines),
 
         LessonEvent::ReturnToScript => return_to_script(update),
-        LessonEvent::PlaySolution => {
-            mark_presented(update);
-            slides::set_time_manual(update, false);
-            play_solution(update);
-        }
-        LessonEvent::ShowSlide(slide) => slides::show(update, slide),
-        LessonEvent::ReplayBuilt(replay) => update.run_mut().presentation.replay = Some(replay),
-        LessonEvent::Conclude => conclude(update),
-        LessonEvent::PreviousSlide => rewind::go_to_previous_slide(update),
+
         LessonEvent::ShowSolution => rewind::start_solution_demo(update),
         LessonEvent::EndSolution => rewind::end_solution_demo(update),
-        LessonEvent::Preview => rewind::start_preview(update),
-        LessonEvent::PreviewNextStep => rewind::preview_next_step(update),
+
         LessonEvent::ResetStep => {
             exam::update::reset_task(update);
             rewind::restart_step(update);
@@ -261,8 +221,7 @@ pub(super) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
         LessonEvent::OpenFollowing => open::open_following(update),
         LessonEvent::Leave => open::leave(update),
         LessonEvent::Exam(event) => exam::update::update(update, event),
-        LessonEvent::Present(true) => slides::set_time_manual(update, false),
-        LessonEvent::Present(false) => release_time(update),
+
         LessonEvent::PlayerLineDue(seeks, line) => {
             let is_current = seeks == update.state.session.seek_count;
             if is_current && update.state.session.seeking.is_none() {
@@ -296,16 +255,6 @@ fn place_bet(update: &mut LessonUpdate<'_>, option: u8) {
     }
 }
 
-/// Notes that the lab, and not the learner, is going to do the step.
-fn mark_presented(update: &mut LessonUpdate<'_>) {
-    if update.learning().demo_run.is_none() {
-        let run = update.run_mut();
-        let at = run.step_index.max(run.target);
-        run.presented_step = Some(at);
-        record_solutions_seen(update, Some(at));
-    }
-}
-
 fn play_solution(update: &mut LessonUpdate<'_>) {
     let Some(step) = update.learning().current_step().cloned() else { return };
     update.learning_mut().has_returned = false;
@@ -324,7 +273,7 @@ fn run_block(update: &mut LessonUpdate<'_>, lines: Vec<String>) {
     let is_due = is_due && learning.reading.is_none();
     let step = learning.lesson.as_ref().and_then(|lesson| lesson.steps.get(step_index));
     let words = |lines: &[String]| lines.concat().replace(char::is_whitespace, "");
-    let is_script = step.is_some_and(|it| words(&timed::shown_solution(it)) == words(&lines));
+    let is_script = step.is_some_and(|it| words(&shown_solution(it)) == words(&lines));
     if !(is_due && is_script && timed::is_open(update)) {
         return update.push(Effect::RunLines(lines));
     }
@@ -339,20 +288,9 @@ fn run_block(update: &mut LessonUpdate<'_>, lines: Vec<String>) {
     }
 }
 
-/// Whether the solution would not have its outcome any more. It cannot go on from a part of itself.
-fn must_return(update: &LessonUpdate<'_>) -> bool {
-    update.has_left_script() || (!timed::is_open(update) && !update.run().attempts.is_empty())
-}
-
-/// Goes to the outcome that an aside has interrupted, or else to the beginning of the first step that has
-/// not been played.
+/// Goes to the beginning of the first step that has not been played.
 fn return_to_script(update: &mut LessonUpdate<'_>) {
-    if rewind::return_to_outcome(update) {
-        return;
-    }
-    let run = update.run();
-    let is_over = run.is_played || (run.phase == Phase::Passed && !timed::is_open(update));
-    let at = run.step_index + usize::from(is_over);
+    let at = update.run().step_index + usize::from(update.run().is_played);
     update.learning_mut().has_returned = true;
     restart_at(update, at);
 }
@@ -395,13 +333,13 @@ fn go_to_next_step(update: &mut LessonUpdate<'_>) {
         }
         // The next step's commands name the members and pods of the recording.
         let has_next = update.learning().lesson.as_ref().is_some_and(|it| next < it.steps.len());
-        if (has_next || update.state.page.is_presenting) && update.has_left_script() {
+        if has_next && update.has_left_script() {
             update.learning_mut().has_returned = true;
             restart_at(update, next);
         } else {
             begin_step(update, next);
         }
-        if update.state.has_small_screen() && !update.state.page.is_presenting {
+        if update.state.has_small_screen() {
             update.state.reduce(Event::Show(Pane::Lesson));
         }
         update.push(Effect::FocusTitle);
@@ -442,7 +380,6 @@ fn record_attempt(update: &mut LessonUpdate<'_>, command: String) {
 }
 
 fn answer_quiz(update: &mut LessonUpdate<'_>, question: usize, option: u8) {
-    update.run_mut().presentation.slide = Slide::Conclusion;
     if let Some(answer) = update.learning_mut().answers.get_mut(question) {
         answer.get_or_insert(option);
     }
@@ -457,23 +394,6 @@ fn answer_quiz(update: &mut LessonUpdate<'_>, question: usize, option: u8) {
     save_progress(update, |it| it.record_quiz(&lesson.id, right, lesson.quiz.len() as u8));
     // Focusing the last reason would scroll the finish card out of view.
     update.push(Effect::RestoreFocus("[data-testid=lesson-finish]".into()));
-}
-
-/// A revealed answer earns no score.
-fn conclude(update: &mut LessonUpdate<'_>) {
-    let learning = update.learning_mut();
-    if !learning.is_at_end() || !learning.can_conclude() {
-        return;
-    }
-    let questions = learning.lesson.iter().flat_map(|lesson| &lesson.quiz);
-    let slide = &mut learning.run.presentation.slide;
-    match questions.zip(&mut learning.answers).find(|(_, answer)| answer.is_none()) {
-        Some(_) if *slide == Slide::Conclusion => *slide = Slide::Opening,
-        Some((question, answer)) => {
-            (*answer, *slide) = (Some(question.correct_option), Slide::Conclusion)
-        }
-        None => learning.run.is_revealed = true,
-    }
 }
 
 /// Stores the answers to the quiz, in place of those of an earlier pass.

@@ -27,6 +27,8 @@ struct ManualProps {
     /// Changes whenever the position may have changed. `None` while it cannot be queried.
     version: Option<[u64; 5]>,
     is_shown: bool,
+    /// A slide has no room for the reminder of the rules.
+    has_bar: bool,
     is_loading: bool,
     allows_help: bool,
     hints: usize,
@@ -52,6 +54,7 @@ pub(crate) fn render_manual_mode(page: ActivityHandle, state: &State) -> Html {
         position: state.session.board.position.clone(),
         version: can_query.then_some(version),
         is_shown: state.main_page() == Page::Board,
+        has_bar: !state.has_slides(),
         is_loading: state.session.is_waiting,
         puzzle: state.puzzle().and_then(|it| it.puzzle.clone()),
         allows_help: puzzle_id.as_ref().is_none_or(|id| state.page.learner.allows_puzzle_help(id)),
@@ -102,9 +105,8 @@ fn ManualMode(props: &ManualProps) -> Html {
     let id = props.puzzle_id.as_ref().filter(|_| !props.is_loading);
     let question = id.and_then(|id| Question::from_id(id));
     let sheet = id.filter(|id| whiteboard::is_sheet(id, question.as_ref()));
-    let is_on_grid =
-        question.as_ref().is_some_and(|it| matches!(it.kind, Kind::Show(_) | Kind::Classic(_)))
-            && *on_board != props.puzzle_id;
+    let is_on_grid = question.as_ref().is_some_and(|it| matches!(it.kind, Kind::Show(_)))
+        && *on_board != props.puzzle_id;
     let needs_pages = sheet.is_some() || is_on_grid;
     let pages = whiteboard::use_pages(needs_pages);
     if let Some((id, pages)) = sheet.zip(pages) {
@@ -118,8 +120,7 @@ fn ManualMode(props: &ManualProps) -> Html {
     }
 
     let position = position.filter(|_| !needs_pages || pages.is_some());
-    let free_play =
-        question.filter(|it| matches!(it.kind, Kind::Play(_) | Kind::Show(_) | Kind::Classic(_)));
+    let free_play = question.filter(|it| matches!(it.kind, Kind::Play(_) | Kind::Show(_)));
     let page = match (&position, puzzle, free_play) {
         (Some(position), Some(puzzle), Some(question)) if is_on_grid => {
             let id = props.puzzle_id.clone();
@@ -172,7 +173,9 @@ fn ManualMode(props: &ManualProps) -> Html {
             </p>
         },
     };
-    let bar = position.filter(|_| is_hidden).and_then(|it| render_bar(handle, &it.board));
+    let bar = position
+        .filter(|_| is_hidden && props.has_bar)
+        .and_then(|it| render_bar(handle, &it.board));
     html! { <div class="manual"><div>{ bar }</div>{ for [page] }</div> }
 }
 

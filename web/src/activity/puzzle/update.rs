@@ -27,7 +27,6 @@ use std::rc::Rc;
 /// The options of a whiteboard's question that asks whether a goal can be reached.
 const YES: u8 = 0;
 pub(crate) const NO: u8 = 1;
-const CLASSIC_PREFIX: &str = "logs-classic-";
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct PuzzleState {
@@ -43,9 +42,9 @@ impl PuzzleState {
         PuzzleState { id, puzzle: None, was_won: None }
     }
 
-    /// Whether it is the whiteboard or a classic demonstration.
+    /// Whether it is the whiteboard.
     pub(crate) fn is_teachers(&self) -> bool {
-        self.id == WHITEBOARD || self.id.starts_with(CLASSIC_PREFIX)
+        self.id == WHITEBOARD
     }
 }
 
@@ -163,9 +162,7 @@ fn on_loaded(update: &mut PuzzleUpdate<'_>, puzzle: Rc<Puzzle>) {
         update.push(Effect::Replay(None));
     } else if update.state.session.is_waiting {
         let start = puzzle.start();
-        let is_its = |it: &Params| {
-            it.puzzle.as_ref() == Some(&puzzle.id) && !puzzle.id.starts_with(CLASSIC_PREFIX)
-        };
+        let is_its = |it: &Params| it.puzzle.as_ref() == Some(&puzzle.id);
         let is_genuine = |it: &(_, Session)| it.1.branches[0].log.inputs.starts_with(&start.inputs);
         let stored = update.stored_sessions(is_its).find(is_genuine);
         if let Some((summary, _)) = stored {

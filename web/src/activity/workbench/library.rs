@@ -4,8 +4,10 @@ use crate::session::section::Section;
 use crate::widgets::ByIdentity;
 use drills::Pattern;
 use lesson_data::library::Contents;
+use lesson_data::presentation::{Presentation, Script};
 use lesson_data::{LessonCard, LessonIndex};
 use practice::Catalogue;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -21,6 +23,10 @@ pub(crate) struct Library {
     pub(crate) catalogue: Download<Catalogue>,
     /// The drills.
     pub(crate) patterns: Download<Vec<Pattern>>,
+    /// The classes, stories and classic scenes.
+    pub(crate) presentations: Download<Vec<Presentation>>,
+    /// The lessons that a presentation has needed, by id.
+    pub(crate) scripts: BTreeMap<String, ByIdentity<Script>>,
     /// Why the activity that was chosen last could not be loaded.
     pub(crate) load_error: Option<String>,
     /// What loading a progress file has reported.
@@ -60,6 +66,7 @@ resources!(
     CONTENTS: contents from "fetchLibrary",
     INDEX: index from "fetchLessons",
     CATALOGUE: catalogue from "fetchPractice",
+    PRESENTATIONS: presentations from "fetchPresentations",
     PATTERNS: patterns from "fetchDrills"
 );
 
@@ -84,6 +91,15 @@ impl Library {
     /// The index, which is empty if its download has failed.
     pub(crate) fn known_index(&self) -> Option<Rc<LessonIndex>> {
         Some(self.index.clone()?.map(|it| it.0).unwrap_or_default())
+    }
+
+    /// It is empty until they have been downloaded.
+    pub(crate) fn presentations(&self) -> &[Presentation] {
+        downloaded(&self.presentations).map_or(&[], Vec::as_slice)
+    }
+
+    pub(crate) fn presentation(&self, id: &str) -> Option<&Presentation> {
+        self.presentations().iter().find(|it| it.id == id)
     }
 
     pub(crate) fn cards(&self) -> &[LessonCard] {

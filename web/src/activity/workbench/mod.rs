@@ -3,6 +3,7 @@
 
 pub(crate) mod commands;
 pub(crate) mod consoles;
+pub(crate) mod editor;
 pub(crate) mod layout;
 pub(crate) mod library;
 mod messages;
@@ -109,11 +110,7 @@ impl Workbench {
 
     fn apply(&mut self, event: Event) {
         match event {
-            Event::Page(event) => {
-                self.page.reduce(event);
-                // A presentation hides the lesson's buttons, so the view needs its own again.
-                self.session.diagram.walkthrough.take_if(|_| self.page.is_presenting);
-            }
+            Event::Page(event) => self.page.reduce(event),
             Event::Terminal(event) => self.reduce_terminal(event),
             Event::FromLab(message) => self.receive(message),
             Event::Branches(event) => self.session.reduce_branches(event),

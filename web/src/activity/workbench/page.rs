@@ -34,6 +34,8 @@ pub(crate) struct PageState {
     pub(crate) hides_heartbeats: bool,
     /// Presenter mode is on.
     pub(crate) is_presenting: bool,
+    /// The presenter has turned the screen black.
+    pub(crate) is_blank: bool,
     /// The user has been told that the storage is full or blocked.
     pub(crate) has_storage_warning: bool,
 
@@ -42,8 +44,8 @@ pub(crate) struct PageState {
     pub(crate) question: Option<String>,
     /// The id of the demonstration that the teacher has last chosen to assign.
     pub(crate) assigned_draft: Option<String>,
-    /// The editor of demonstrations is open. Each request for it has a new number.
-    pub(crate) demonstration_editor: Option<u32>,
+    /// The editor of demonstrations, while it is open.
+    pub(crate) editor: Option<ByIdentity<super::editor::Editor>>,
     /// Dismissible warnings for the banner.
     pub(crate) notices: Rc<Vec<String>>,
     pub(crate) library: Rc<Library>,
@@ -69,7 +71,11 @@ pub(crate) enum Dialog {
     Start,
     Share,
     Report,
-    Slides,
+    /// Print slides. From a lesson, it is all that the presentation was opened for.
+    Slides {
+        ends_presentation: bool,
+    },
+    Overview,
     ExamResult,
     /// The result of an attempt that need not be the shown one.
     PastResult,
@@ -91,10 +97,11 @@ pub(crate) enum PageEvent {
     Keepalives(bool),
     Heartbeats(bool),
     Present(bool),
+    Blank(bool),
     Open(Dialog),
     AssignQuestion(String),
     AssignDraft(String),
-    EditDemonstration(bool),
+    Editor(Option<ByIdentity<super::editor::Editor>>),
     Dismiss(usize),
     Notice(String),
     /// The store could not write. The user is told once.
@@ -139,7 +146,8 @@ impl PageState {
             PageEvent::KeyPicture(picture) => self.key_picture = picture,
             PageEvent::Keepalives(on) => self.keepalives = on,
             PageEvent::Heartbeats(on) => self.hides_heartbeats = !on,
-            PageEvent::Present(on) => self.is_presenting = on,
+            PageEvent::Present(on) => (self.is_presenting, self.is_blank) = (on, false),
+            PageEvent::Blank(on) => self.is_blank = on,
             PageEvent::Open(dialog) => self.dialog = dialog,
             PageEvent::AssignQuestion(id) => {
                 self.question = Some(id);
@@ -150,10 +158,7 @@ impl PageState {
                 self.show_section(Section::Assignments);
             }
             PageEvent::Section(section) => self.show_section(section),
-            PageEvent::EditDemonstration(on) => {
-                let next = self.demonstration_editor.map_or(0, |number| number + 1);
-                self.demonstration_editor = on.then_some(next);
-            }
+            PageEvent::Editor(editor) => self.editor = editor,
             PageEvent::Dismiss(index) if index < self.notices.len() => {
                 Rc::make_mut(&mut self.notices).remove(index);
             }

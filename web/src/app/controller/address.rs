@@ -15,13 +15,13 @@ use crate::session::links::with_lessons;
 use crate::session::params::{self, Params};
 use crate::session::section::Section;
 use crate::session::stored::{LAST_KEY, SESSION_PREFIX};
-use gloo::utils::{history, window};
+use gloo::utils::history;
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
 
 /// The parameters in the address bar.
 fn shown_params() -> Params {
-    params::parse(&window().location().search().unwrap_or_default())
+    params::parse(&crate::browser::site::query_with_class())
 }
 
 /// The URL of the shown section, or else the one that starts the same cluster, scene or lesson step.

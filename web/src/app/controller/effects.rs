@@ -156,6 +156,9 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
             controller.load(resource, move |_| event.take().map_or((), &answer));
         }
         Effect::Fetch(file, then) => fetch_file(&file, move |bytes| answer(then(bytes))),
+        Effect::Describe(subject) => {
+            crate::place::teacher_tools::describe_step(&controller.activity(), *subject, answer)
+        }
         Effect::Confirm(question, event) => {
             if confirm(&question) {
                 answer(event);

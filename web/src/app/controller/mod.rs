@@ -154,8 +154,8 @@ impl Controller {
 
         let params = Rc::clone(&self.state().session.params);
         self.switcher.playground.replace((params.options.clone(), None));
-        // The tab's stored session is from before the story, and is offered after it.
-        match session_to_open().filter(|_| params.story.is_none() && !params.is_attached) {
+        // The tab's stored session is from before the slides, and is offered after them.
+        match session_to_open().filter(|_| params.slides.is_none() && !params.is_attached) {
             Some(source) => drop(open_session(self, source, true)),
             None => address::open_first_address(self),
         }

@@ -19,11 +19,12 @@ const TICK_MS: u32 = 150;
 const KEEPS_REPLAY: &str = ".headline, .replay-buttons, .stage-note, .hold, .lesson-step, \
     .lesson-onward, .present-next, .save-picture, .more-tabs summary, .picture-format";
 
-/// Any other pointer press ends a replay, since a user who acts needs to see the current state.
+/// Any other pointer press ends a replay, since a user who acts needs to see the current state. On a slide,
+/// only an aside does.
 pub(crate) fn install(controller: &Rc<Controller>) {
     let controller = Rc::clone(controller);
     EventListener::new(&document(), "pointerdown", move |event| {
-        let keeps_it = closest(event, KEEPS_REPLAY).is_some();
+        let keeps_it = closest(event, KEEPS_REPLAY).is_some() || controller.state().has_slides();
         if !keeps_it && controller.state().session.diagram.replays.is_playing() {
             controller.dispatch(Event::Replay(ReplayEvent::Stop));
         }

@@ -254,7 +254,10 @@ pub(crate) fn focus_console(controller: &Rc<Controller>) {
             || state.page.tab.is_some()
             || state.view().shows_kubernetes_data()
             || (state.has_small_screen() && state.screen().has_guide);
-        state.page.pane == Pane::Lesson || state.maximised == Some(Pane::Cluster) || is_covered
+        state.page.pane == Pane::Lesson
+            || state.page.is_presenting
+            || state.maximised == Some(Pane::Cluster)
+            || is_covered
     };
     if is_hidden {
         controller.dispatch(Event::Show(Pane::Console));

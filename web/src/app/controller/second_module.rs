@@ -62,11 +62,16 @@ impl LazyFunctions {
     }
 }
 
-/// Downloads the index and any loaded catalogue again, since they have only one translation.
+/// Downloads the index and the other loaded lists again, since they have only one translation.
 fn switch_course_language(controller: &Rc<Controller>) {
     controller.load(Resource { is_loaded: |_| false, ..library::INDEX }, |controller| {
         let catalogue = Resource { is_loaded: |it| it.catalogue().is_none(), ..library::CATALOGUE };
-        controller.load(catalogue, |controller| notify(controller, Signal::LanguageChanged));
+        controller.load(catalogue, |controller| {
+            let is_loaded = |it: &library::Library| it.presentations().is_empty();
+            let presentations = Resource { is_loaded, ..library::PRESENTATIONS };
+            controller
+                .load(presentations, |controller| notify(controller, Signal::LanguageChanged));
+        });
     });
 }
 

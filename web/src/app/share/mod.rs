@@ -81,7 +81,7 @@ impl LogChange {
 pub(crate) fn url_query() -> String {
     let hash = linked_fragment().unwrap_or_default();
     let appended = hash.find('&').map_or("", |at| &hash[at..]);
-    window().location().search().unwrap_or_default() + appended
+    crate::browser::site::query_with_class() + appended
 }
 
 const CONTENT_PARAMS: [&str; 9] =

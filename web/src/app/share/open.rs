@@ -252,7 +252,7 @@ fn build_recording(session: Session, page: &Params) -> (Params, Recording) {
         puzzle,
         logs,
         warnings: Vec::new(),
-        story: None,
+        slides: None,
         is_in_set: false,
         is_front_page: false,
         ..page.clone()

@@ -201,3 +201,36 @@ fn a_failed_download_is_reported() {
     let text = "The drills could not be loaded: offline";
     assert_eq!(page.drill().phase, Phase::Failed(text.into()));
 }
+
+#[test]
+fn an_assigned_set_records_each_drill_and_withholds_the_help_that_the_teacher_has() {
+    use crate::activity::learner::assignment::AssignmentEvent;
+    use classroom::Outcome::{Alone, Helped, NotDone, Skipped};
+
+    for (allows_hints, hinted) in [(true, Helped), (false, Alone)] {
+        let mut page = Page::new();
+        let items = vec![classroom::Item::Drills("watch".into())];
+        let assignment =
+            classroom::Assignment { items, allows_hints, seed: 3, ..Default::default() };
+        page.send(AssignmentEvent::Restore(Some(assignment)));
+        let active = |page: &Page| page.learner().classroom.active.clone().expect("it is joined");
+        let set = |page: &Page| {
+            active(page).drill_set(0, page.state.page.library.patterns()).expect("drills")
+        };
+        page.send(crate::activity::learner::LearnerEvent::BeginSet(set(&page)));
+
+        for event in [Reset, Hint, Skip] {
+            page.wait();
+            let id = page.drill().link.id.clone().expect("a named drill");
+            page.send(event.clone());
+            if !matches!(event, Skip) {
+                page.wait();
+                page.enter(&format!("put {id}"));
+                page.send(Next);
+            }
+        }
+        page.wait();
+        let outcomes = ["1", "2", "3", "4"].map(|step| active(&page).work.outcome(0, step));
+        assert_eq!((outcomes, set(&page).at), ([Alone, hinted, Skipped, NotDone], 3));
+    }
+}

@@ -10,5 +10,6 @@ mod presenting;
 mod puzzles;
 mod sequence;
 mod story;
+mod timed_lesson;
 mod wandering;
 mod work;

@@ -7,7 +7,6 @@ use crate::activity::learner::assignment::AssignmentEvent;
 use crate::activity::learner::progress::StepOutcome;
 use crate::activity::lesson::update::LessonEvent::{self, *};
 use crate::activity::workbench::library::Library;
-use crate::activity::workbench::page::PageEvent;
 use crate::widgets::ByIdentity;
 use classroom::{Cell, Collection, Outcome, Part};
 use lesson_data::{LessonCard, LessonIndex};
@@ -24,17 +23,15 @@ enum Act {
     Hint,
     OpenTip,
     ShowMe,
-    PresenterWindow,
     Handout,
     // These end the step.
     Solve,
     Skip,
-    Present,
     GoOnAfterShowMe,
 }
 
-const HELPS: [Act; 5] = [Act::Hint, Act::OpenTip, Act::ShowMe, Act::PresenterWindow, Act::Handout];
-const ENDS: [Act; 5] = [Act::Solve, Act::Solve, Act::Skip, Act::Present, Act::GoOnAfterShowMe];
+const HELPS: [Act; 4] = [Act::Hint, Act::OpenTip, Act::ShowMe, Act::Handout];
+const ENDS: [Act; 4] = [Act::Solve, Act::Solve, Act::Skip, Act::GoOnAfterShowMe];
 
 fn send_all(page: &mut Page, events: &[LessonEvent]) {
     for event in events {
@@ -51,19 +48,13 @@ fn perform(page: &mut Page, at: usize, act: Act) {
         Act::Hint => page.send(Hint),
         Act::OpenTip => page.send(Signal::TipRevealed),
         Act::ShowMe => send_all(page, &[ShowSolution, EndSolution]),
-        Act::PresenterWindow => page.send(SolutionsSeen(Some(at))),
-        Act::Handout => page.send(SolutionsSeen(None)),
+        Act::Handout => page.send(SolutionsSeen),
         Act::Solve => {
             page.enter(&format!("put {}", STEPS[at]));
             send_all(page, &[NextStep]);
         }
         Act::Skip => send_all(page, &[Skip]),
-        Act::Present => {
-            page.state.reduce(PageEvent::Present(true));
-            send_all(page, &[PlaySolution]);
-            page.state.reduce(PageEvent::Present(false));
-            send_all(page, &[Present(false), NextStep]);
-        }
+
         Act::GoOnAfterShowMe => send_all(page, &[ShowSolution, NextStep]),
     }
 }

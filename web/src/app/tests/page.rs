@@ -15,11 +15,13 @@ use crate::activity::lesson::{LessonState, Run};
 use crate::activity::link::Link;
 use crate::activity::puzzle::update::PuzzleEvent;
 use crate::activity::rules::update;
+use crate::activity::slides::update::SlidesEvent;
 use crate::activity::state::State;
 use crate::activity::update::{Effect, Environment};
 use crate::activity::workbench::Event;
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::storage::{Browser, Stores};
+use crate::place::presenting::describe::describe_commands;
 use crate::session::HOST;
 use crate::session::branches::{BranchEvent, Branches, PendingSeek, Recording, SeekTarget};
 use crate::session::params::{LessonLink, Params, to_query_string};
@@ -31,7 +33,10 @@ use drills::Pattern;
 use frame::session::SeekResult;
 use frame::{FromLab, ToLab, session};
 use host_query::{Goal, GoalView, Step, StepEvaluation, Value};
-use lesson_data::{Lesson, LessonStep, Question};
+use lesson_data::presentation::{
+    self, Content, Kind, Motion, Picture, Presentation, Script, Subject,
+};
+use lesson_data::{CardText, Lesson, LessonCard, LessonStep, Question};
 use practice::{Experiment, Guidance};
 use session_format::{Session, file};
 use session_input::{Moment, RecordedInput, SessionInput};
@@ -74,6 +79,29 @@ fn timed_lesson() -> Lesson {
         }
     }
     lesson
+}
+
+/// The first story, with a question and an experiment in each step.
+fn story() -> Presentation {
+    let step = |(lesson_step, second): (LessonStep, u64)| presentation::Step {
+        lesson_step,
+        picture: Picture::Story(Subject::Values),
+        motion: Some(Motion {
+            from_ms: second * 1000 + 50,
+            speed_ppm: 1_000_000,
+            ..Motion::default()
+        }),
+        ..presentation::Step::default()
+    };
+    let steps = timed_lesson().steps.into_iter().zip([1, 3, 5]).map(step).collect();
+    let content = Content::Own(Script { steps, ..Script::default() });
+    let parts = vec![presentation::Part { id: "all".into(), minutes: 2, content }];
+    Presentation {
+        id: presentation::STORIES[0].into(),
+        kind: Kind::Story,
+        parts,
+        ..Presentation::default()
+    }
 }
 
 /// Each passes after `put ID`. `ask` is a look-up with a nudge, and `new` needs etcd 3.7.
@@ -161,11 +189,11 @@ impl Page {
         page.state.page.learner = Rc::new(Learner::load(&page.stores, StorageRetention::Permanent));
         let library = Rc::make_mut(&mut page.state.page.library);
         library.patterns = Some(Ok(ByIdentity(Rc::new(patterns()))));
-        let scene = lesson_data::Scene {
-            name: lesson_data::story::KUBERNETES_SCENE.into(),
-            ..Default::default()
-        };
-        let index = lesson_data::LessonIndex { scenes: vec![scene], ..Default::default() };
+        let text = CardText { language: "en".into(), title: "One".into(), ..CardText::default() };
+        let card =
+            LessonCard { id: "v1".into(), minutes: 4, texts: vec![text], ..LessonCard::default() };
+        let index = lesson_data::LessonIndex { lessons: vec![card], ..Default::default() };
+        library.presentations = Some(Ok(ByIdentity(Rc::new(vec![story()]))));
         library.index = Some(Ok(ByIdentity(Rc::new(index))));
         library.contents = Some(Err("the model has no paths".into()));
         page.send(AssignmentEvent::Restore(None));
@@ -182,6 +210,11 @@ impl Page {
         if old.state.puzzle().is_some() {
             return self.open_puzzle(old.is_won());
         }
+        if old.state.slides().is_some() {
+            self.is_timed = old.is_timed;
+            let address = to_query_string(&old.state.params());
+            return self.open(Link::from_params(&crate::session::params::parse(&address)));
+        }
         self.state.session.params = Rc::clone(&old.state.session.params);
         self.begin(
             old.state.activity.link(),
@@ -192,6 +225,10 @@ impl Page {
 
     pub(super) fn learning(&self) -> &LessonState {
         self.state.lesson().expect("a lesson is shown")
+    }
+
+    pub(super) fn slides(&self) -> &crate::activity::slides::Slides {
+        self.state.slides().expect("slides are shown")
     }
 
     pub(super) fn drill(&self) -> &DrillState {
@@ -220,8 +257,7 @@ impl Page {
     /// The output under the step's prediction, once that is marked.
     pub(super) fn evidence(&self) -> Option<String> {
         let run = self.run();
-        let is_marked =
-            self.learning().is_marked(&run, false) && !self.onward().withholds_verdict();
+        let is_marked = self.learning().is_marked(&run) && !self.onward().withholds_verdict();
         run.evidence.as_deref().filter(|_| is_marked).map(String::from)
     }
 
@@ -288,6 +324,7 @@ impl Page {
     fn start(&mut self, options: session_input::SessionOptions) {
         let params = Params { options, ..(*self.state.session.params).clone() };
         let owner = self.state.session.claim.owner.clone();
+        (self.is_held, self.stop_us) = (false, None);
         self.exchange(State { activity: self.state.activity.clone(), ..State::new(params) });
         self.state.session.claim = Rc::new(Claim::new(owner, None));
         self.events.push_back(Signal::Started { setup_call: None }.into());
@@ -439,6 +476,14 @@ impl Page {
                 Activity::Puzzle(_) => PuzzleEvent::Loaded(Ok(puzzle())).into(),
                 _ => event,
             }),
+            Effect::Fetch(_, loaded) => {
+                let LessonEvent::Loaded(Ok(own)) = self.load_lesson() else { unreachable!() };
+                let lesson = Lesson { language: "en".into(), ..own.0.clone() };
+                self.events.push_back(loaded(Ok(primitives::encode(&(lesson, &own.1)))));
+            }
+            Effect::Describe(subject) => self
+                .events
+                .push_back(SlidesEvent::Described(describe_commands(&subject).into()).into()),
             Effect::Start(cluster) => {
                 self.start(cluster.options);
                 self.messages.push_back(FromLab::Ready);
@@ -510,6 +555,9 @@ impl Page {
         let Moment { time_us, inputs: index } = self.state.session.moment();
         let input = RecordedInput { time_us, what };
         let recorded = FromLab::Session(session::Event::Recorded { index, input });
+        if self.state.slides().is_some() {
+            self.events.push_back(SessionEvent::from_message(&recorded).into());
+        }
         self.state.reduce(Event::FromLab(recorded));
         if let Some(line) = line {
             let code = line.starts_with("bad").into();
@@ -553,7 +601,8 @@ impl Page {
     }
 
     fn seek(&mut self, target: SeekTarget) {
-        (self.is_held, self.stop_us) = (self.is_timed && !target.plays, None);
+        (self.is_held, self.stop_us) =
+            ((self.is_timed || self.state.slides().is_some()) && !target.plays, None);
         let inputs = self.state.session.branches.all[target.branch].log.inputs.clone();
         let seeking = PendingSeek { call: 0, target, inputs_sent: inputs.len(), progress: None };
         self.state.reduce(Event::Branches(BranchEvent::SeekStarted(seeking)));

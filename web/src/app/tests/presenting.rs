@@ -1,120 +1,157 @@
-//! What a presenter's key and Print slides do with a lesson.
+//! A presentation's list of slides, and the way back to each of them.
 
 use super::page::{Page, STEPS};
+use super::puzzles::assignment;
+use crate::activity::event::Signal;
 use crate::activity::learner::progress::Progress;
-use crate::activity::lesson::Phase;
-use crate::activity::lesson::slides::Slide;
-use crate::activity::lesson::update::LessonEvent::*;
-use crate::activity::lesson::view::format_step_position;
-use crate::activity::workbench::page::PageEvent;
-use crate::place::presenting::{NextAction, next_presenter_action};
-use lesson_data::Lesson;
+use crate::activity::link::Link;
+use crate::activity::slides::list::Slide;
+use crate::activity::slides::update::SlidesEvent::{Back, Forward, GoTo, Hands, Return};
+use crate::session::params::{SlidePlace, Source};
+use session_format::demonstration::{Command, Draft, Part, Step};
+use session_input::{Action, Moment};
+use test_support::XorShift64;
 
-fn presented() -> Page {
+/// Lets a rehearsal end.
+pub(super) fn rest(page: &mut Page) {
+    for _ in 0..40 {
+        if page.slides().has_arrived(&page.state) {
+            return;
+        }
+        page.wait();
+    }
+    panic!("no slide is shown: {:?}", page.slides().place());
+}
+
+/// A text, the lesson, the story, and a command of the teacher's.
+fn class() -> Source {
+    let built_in = |name: &str| Part { built_in: name.into(), ..Part::default() };
+    let own = |step| Part { steps: vec![step], ..Part::default() };
+    let commands = vec![Command { text: "put own".into(), ..Command::default() }];
+    let parts = vec![
+        own(Step { text: "Hello".into(), ..Step::default() }),
+        built_in("v1"),
+        built_in("introduction/all"),
+        own(Step { commands, explanation: "So".into(), ..Step::default() }),
+    ];
+    Source::Link(Draft { title: "Class".into(), parts }.to_link().expect("it is small"))
+}
+
+fn present(source: Source, is_timed: bool) -> Page {
     let mut page = Page::new();
-    page.state.reduce(PageEvent::Present(true));
-    page.open_lesson(0);
+    (page.is_timed, page.state.page.reduced_motion) = (is_timed, true);
+    page.open(Link::slides(source));
+    rest(&mut page);
     page
 }
 
-#[test]
-fn slides_wait_for_each_whole_solution_and_leave_the_learners_work_as_it_was() {
-    let mut page = presented();
-    page.enter("put a");
-    page.wait();
-    let work = |page: &Page| {
-        let run = &page.learning().run;
-        (Progress::load(&page.stores), run.step_index, run.phase.clone(), run.attempts.clone())
-    };
-    let before = work(&page);
+/// The slide, and all that the cluster has been through.
+fn seen(page: &mut Page) -> (SlidePlace, Option<Slide>, Moment, Vec<String>) {
+    rest(page);
+    let session = &page.state.session;
+    assert_eq!(session.branches.all.len(), 1);
+    let commands = session.branches.applied_inputs().iter().filter_map(|it| it.what.command());
+    (page.slides().place(), page.slides().slide().cloned(), session.moment(), commands.collect())
+}
 
-    for at in 0..STEPS.len() {
-        page.send(if at == 0 { Preview } else { PreviewNextStep });
-        page.wait();
-        assert_eq!(next_presenter_action(&page.state), NextAction::PlaySolution);
-        page.send(PlaySolution);
-        assert_eq!(next_presenter_action(&page.state), NextAction::Wait);
-        page.wait();
-        let run = page.learning().active_run();
-        assert_eq!((run.step_index, &run.phase), (at, &Phase::Passed));
+fn walk(page: &mut Page) -> Vec<(SlidePlace, Option<Slide>, Moment, Vec<String>)> {
+    let mut all = vec![seen(page)];
+    loop {
+        page.send(Forward);
+        match seen(page) {
+            slide if all.last() == Some(&slide) => return all,
+            slide => all.push(slide),
+        }
     }
-    page.send(EndSolution);
-    page.wait();
-    assert_eq!((work(&page), page.state.session.branches.all.len()), (before, 1));
 }
 
 #[test]
-fn a_presenter_reveals_each_answer_and_then_the_summary_without_earning_a_score() {
-    let mut page = presented();
-    page.send(Conclude);
-    assert_eq!(page.learning().right_answers(), 0, "the quiz comes last");
-    for _ in STEPS {
-        page.send(PlaySolution);
-        page.wait();
-        page.send(NextStep);
-    }
+fn any_aside_at_any_slide_ends_with_exactly_that_slide() {
+    let mut rng = XorShift64(7);
+    for (source, is_timed) in [(Source::Lesson("v1".into()), true), (class(), false)] {
+        let slides = walk(&mut present(source.clone(), is_timed));
+        assert!(slides.len() > 3 * STEPS.len());
 
-    let progress = page.learner().progress.clone();
-    for expected in [(1, true), (1, true), (2, true), (2, false)] {
-        page.send(Conclude);
-        assert_eq!((page.learning().right_answers(), page.learning().can_conclude()), expected);
-    }
-    for expected in [(2, true), (1, true), (1, true), (0, true)] {
-        page.send(PreviousSlide);
-        assert_eq!((page.learning().right_answers(), page.learning().can_conclude()), expected);
-    }
-    assert_eq!(page.learner().progress, progress);
-}
-
-/// The step, whether its answer is shown, and the commands that the cluster has run.
-fn slide(page: &mut Page) -> (usize, bool, Vec<String>) {
-    (0..4).for_each(|_| page.wait());
-    assert!(!page.has_left_script());
-    let inputs = page.state.session.branches.applied_inputs().iter();
-    let commands = Vec::from_iter(inputs.filter_map(|it| it.what.command()));
-    assert_eq!(page.terminal(), commands);
-    (page.run().step_index, page.learning().is_marked(&page.run(), true), commands)
-}
-
-#[test]
-fn going_back_shows_each_slide_with_its_cluster_and_the_lesson_plays_again() {
-    for is_timed in [false, true] {
-        let mut page = Page::new();
-        page.is_timed = is_timed;
-        page.state.reduce(PageEvent::Present(true));
-        page.open_lesson(0);
-
-        for _ in 0..2 {
-            let mut slides = Vec::new();
-            for _ in STEPS {
-                slides.push(slide(&mut page));
-                page.send(PlaySolution);
-                (0..4).for_each(|_| page.wait());
-                page.send(ShowSlide(Slide::Conclusion));
-                slides.push(slide(&mut page));
-                page.send(NextStep);
-            }
-            assert!(page.learning().is_at_end());
-            for expected in slides.iter().rev().chain(slides.first()) {
-                page.send(PreviousSlide);
-                assert_eq!(slide(&mut page), *expected, "{is_timed}");
+        for _ in 0..4 {
+            let mut page = present(source.clone(), is_timed);
+            for slide in &slides {
+                for _ in 0..=rng.below(3) {
+                    // These lines would also pass the step.
+                    let line = ["put a", "put b", "put c", "get a", "bad"][rng.below(5)];
+                    page.send(match rng.below(3) {
+                        0 => Signal::ActionChosen(Action::Heal),
+                        _ => Signal::LineEntered(line.into()),
+                    });
+                    page.enter(line);
+                    (0..rng.below(3)).for_each(|_| page.wait());
+                }
+                match rng.below(4) {
+                    0 => page.reload(),
+                    way => page.send([Forward, Back, Return][way - 1].clone()),
+                }
+                page.state.page.reduced_motion = true;
+                assert_eq!(seen(&mut page), *slide);
+                page.send(Forward);
+                rest(&mut page);
             }
         }
     }
 }
 
 #[test]
-fn going_back_to_a_step_that_the_class_has_not_seen_shows_its_beginning() {
-    let mut page = presented();
-    page.open_lesson(1);
-    page.send(PreviousSlide);
-    assert_eq!((page.run().step_index, page.run().phase), (0, Phase::Open));
-    assert!(page.lines_of_step().is_empty());
+fn going_back_and_jumping_show_the_slides_of_the_way_forward() {
+    let slides = walk(&mut present(class(), false));
+    let mut page = present(class(), false);
+    let end = SlidePlace { part: 99, step: 99, slide: 99 };
+    page.send(GoTo(end));
+    for slide in slides.iter().rev().chain(slides.first()) {
+        assert_eq!(seen(&mut page), *slide);
+        page.send(Back);
+    }
+    for slide in slides.iter().step_by(5).rev() {
+        page.send(GoTo(slide.0));
+        assert_eq!(seen(&mut page), *slide);
+    }
 }
 
 #[test]
-fn a_lesson_without_a_quiz_ends_with_its_summary() {
-    let with_quiz = Lesson { quiz: vec![Default::default()], ..Lesson::default() };
-    let ends = [Lesson::default(), with_quiz].map(|it| format_step_position(&it, 0));
-    assert_eq!(ends, ["Summary", "Quiz"]);
+fn a_question_comes_before_its_commands_and_the_quiz_comes_last() {
+    let slides = walk(&mut present(Source::Lesson("v1".into()), false));
+    let describe = |(_, slide, _, commands): &(_, Option<Slide>, _, Vec<String>)| {
+        let count =
+            commands.iter().filter(|it| it.starts_with("put ") || it.starts_with("get ")).count();
+        format!("{} {count}", slide.as_ref().map_or("", Slide::kind))
+    };
+    assert_eq!(
+        Vec::from_iter(slides.iter().map(describe)).join(", "),
+        "Question 0, Output 2, Answer 2, Question 2, Output 4, Answer 4, Question 4, Output 6, Answer 6, \
+         Question 6, Answer 6, Question 6, Answer 6"
+    );
+}
+
+#[test]
+fn a_count_of_hands_stays_with_its_question_also_after_a_reload() {
+    let mut page = present(Source::Lesson("v1".into()), false);
+    [Hands(1, 11), Forward].into_iter().for_each(|event| page.send(event));
+    page.reload();
+    rest(&mut page);
+    assert_eq!(page.slides().hands(), [0, 11]);
+    page.send(GoTo(SlidePlace { step: 1, ..SlidePlace::default() }));
+    assert_eq!(page.slides().hands(), [0; 0]);
+}
+
+#[test]
+fn slides_pass_no_step_count_as_help_and_do_not_show_an_assigned_lesson() {
+    let mut page = present(Source::Lesson("v1".into()), false);
+    let progress = Progress::load(&page.stores).expect("the help is stored");
+    assert_eq!(STEPS.map(|it| progress.attempt("v1", it).is_helped), [true, false, false]);
+    walk(&mut page);
+    page.open_lesson(0);
+    assert_eq!(page.run().phase, crate::activity::lesson::Phase::Open);
+
+    for source in [Source::Lesson("v1".into()), class()] {
+        page.send(assignment(true));
+        page.open(Link::slides(source));
+        assert!(page.state.slides().is_none());
+    }
 }

@@ -149,11 +149,10 @@ fn the_whole_answer_hides_the_verdict_until_the_button_closes_it() {
 
 #[test]
 fn leaving_a_walkthrough_in_any_way_shows_the_verdict() {
-    let ways: [fn(&mut Page); 5] = [
+    let ways: [fn(&mut Page); 4] = [
         |page| page.state.reduce(Event::CloseExplanation),
         |page| page.state.reduce(Event::Tab(Some(Tab::Keys))),
         |page| page.state.reduce(Event::Show(Pane::Console)),
-        |page| page.state.reduce(PageEvent::Present(true)),
         Page::reload,
     ];
     for (number, leave) in ways.into_iter().enumerate() {

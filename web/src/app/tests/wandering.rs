@@ -5,7 +5,7 @@
 
 use super::page::{PUZZLE, Page, STEPS};
 use super::puzzles::{assignment, work};
-use super::story::story;
+use crate::activity::Activity;
 use crate::activity::drill::update::DrillEvent;
 use crate::activity::learner::assignment::AssignmentEvent;
 use crate::activity::learner::drill_results::Results;
@@ -14,8 +14,7 @@ use crate::activity::lesson::Phase;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::link::Link;
 use crate::activity::puzzle::update::PuzzleEvent;
-use crate::activity::story::update::StoryEvent;
-use crate::activity::{Activity, story};
+use crate::activity::slides::update::SlidesEvent;
 use crate::browser::storage::Browser;
 use classroom::Outcome;
 use primitives::SplitMix64;
@@ -70,16 +69,16 @@ impl Visit {
             }
             (6, _) if !self.is_assigned => self.shared.is_full.set(detail == 0),
             (7, shown) => {
-                if !matches!(shown, Activity::Story(_)) {
-                    page.open(Link::Story(Default::default()));
+                if !matches!(shown, Activity::Slides(_)) {
+                    page.open(Link::story(0));
                 }
-                let before = story(page);
+                let before = page.slides().place();
                 page.send(
-                    [StoryEvent::Forward, StoryEvent::Back, StoryEvent::Bet(1)][detail].clone(),
+                    [SlidesEvent::Forward, SlidesEvent::Back, SlidesEvent::Bet(1)][detail].clone(),
                 );
-                let after = story(page);
-                assert!(after.bet.is_none() || after.phase != story::Phase::Before);
-                assert!(after.place.scene.abs_diff(before.place.scene) <= 1);
+                let after = page.slides();
+                assert!(after.bet.is_none() || after.slide().is_some_and(|it| it.is_outcome));
+                assert!(after.place().step.abs_diff(before.step) <= 1);
             }
             (_, Activity::Lesson(_)) => match (kind % 11, step) {
                 (0 | 1, Some(id)) if !page.state.is_showing_solution() => {

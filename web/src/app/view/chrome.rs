@@ -76,6 +76,9 @@ impl State {
         let has_headline = screen.stage == Stage::Whole && !self.has_own_headline();
         let is_presenting = self.page.is_presenting;
         match Embed::get() {
+            _ if self.is_editing_slide() => {
+                return StageParts { has_headline, ..StageParts::default() };
+            }
             _ if self.session.timeline.comparison.is_some() => {
                 return StageParts { has_time: true, has_timeline: true, ..StageParts::default() };
             }
@@ -175,9 +178,9 @@ impl State {
     pub(crate) fn presentation_extras(&self) -> Selection {
         let slide = self.slide();
         let absent = [
-            (Extra::SelfStudy, self.page.is_presenting),
+            (Extra::SelfStudy, self.page.is_presenting || slide.is_some()),
             (Extra::SmallPrint, slide.is_some()),
-            (Extra::Sentence, slide.as_ref().is_some_and(|it| it.title.is_some())),
+            (Extra::Sentence, slide.as_ref().is_some_and(|it| it.has_title)),
         ];
         let absent = absent.into_iter().filter(|it| it.1).map(|it| it.0).collect();
         Selection { absent, names: Vec::new(), is_slide: slide.is_some() }

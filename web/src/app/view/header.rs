@@ -25,7 +25,7 @@ use web_sys::HtmlSelectElement;
 use world_view::Frame;
 use yew::prelude::*;
 
-/// The test id and the title of each of [`lesson_data::story::STORIES`].
+/// The test id and the title of each of [`lesson_data::presentation::STORIES`].
 const STORIES: [(&str, &str); 3] = [
     ("story-button", texts("How etcd works")),
     ("story-membership-button", texts("Growing and repairing a cluster")),
@@ -105,9 +105,8 @@ fn render_items(props: &Props, release: &NodeRef) -> Html {
         button(testid, text).on_click(controller.event_callback(PageEvent::Open(dialog)))
     };
     let story = |(number, (testid, title)): (usize, (&'static str, &'static str))| {
-        button(testid, say(title)).on_click(controller.on_click(move |it| {
-            open_link(it, Link::Story(lesson_data::story::Place { story: number, scene: 0 }))
-        }))
+        button(testid, say(title))
+            .on_click(controller.on_click(move |it| open_link(it, Link::story(number))))
     };
     html! {
         <>

@@ -27,9 +27,9 @@ pub(crate) fn render_main_pane(
     let share = state.detail_share();
     let is_comparing = state.session.timeline.comparison.is_some();
     let lazy_if = |is_shown, part| render_if(is_shown, || render_lazy(controller, state, part));
-    let is_presenting = state.page.is_presenting;
     let slide = state.slide();
-    let has_title = slide.as_ref().is_some_and(|it| it.title.is_some());
+    let is_presenting = state.page.is_presenting || slide.is_some();
+    let has_title = slide.as_ref().is_some_and(|it| it.has_title);
     let has_head =
         parts.has_headline || has_title || (slide.is_some() && !state.has_own_headline());
     let class = classes!(
@@ -60,7 +60,7 @@ pub(crate) fn render_main_pane(
                 { lazy_if(slide.is_some(), LazyComponent::SlideTitle) }
                 { render_if(parts.has_headline, || render_headline(controller, state, screen, controls)) }
             </div>
-            <div class="stage-body" hidden={is_comparing}>
+            <div class="stage-body" hidden={is_comparing} inert={state.is_editing_slide()}>
                 { render_if(share != Some(Share::All) && screen.stage != Stage::Nothing, || {
                     render_view(controller, state, screen)
                 }) }
@@ -73,7 +73,7 @@ pub(crate) fn render_main_pane(
                     />
                 }) }
             </div>
-            { lazy_if(is_presenting, LazyComponent::SlideOutput) }
+            { lazy_if(slide.is_some(), LazyComponent::Slide) }
             { render_if(parts.has_actions, || render_actions(controller, state, screen, controls)) }
             { render_lazy(controller, state, LazyComponent::Comparison) }
             if state.session.params.is_attached {
@@ -194,13 +194,18 @@ fn render_diagram(controller: &ControllerHandle, state: &State, screen: &Screen)
     let diagram = &state.session.diagram;
     let attached = controller.lazy_functions.get().filter(|_| state.session.params.is_attached);
     let needs_logs = screen.controls.needs_logs || diagram.replays.is_about_logs();
-    let is_lesson_slide = state.has_lesson_slides();
+    let is_lesson_slide = state.slides().is_some();
     let hides_logs = state.page.tab == Some(Tab::Log)
         || ((screen.controls.is_calm || is_lesson_slide) && !needs_logs);
+    let mut frame =
+        if is_covered { diagram.stable_frame.clone() } else { state.session.diagram_frame() };
+    if state.slide().is_some_and(|it| it.hides_traffic) {
+        std::rc::Rc::make_mut(&mut frame).flights.clear();
+    }
     html! {
         <ClusterDiagram
             session={controller.session()}
-            frame={if is_covered { diagram.stable_frame.clone() } else { state.session.diagram_frame() }}
+            {frame}
             current_frame={diagram.stable_frame.clone()}
             highlights={diagram.replays.highlights().filter(|_| !is_covered)}
             kubernetes={state.session.params.options.kubernetes}

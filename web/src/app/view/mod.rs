@@ -29,7 +29,7 @@ use super::controller::address::follow_section;
 use super::controller::handle::ControllerHandle;
 use super::controller::reports::use_reports;
 use super::controller::requests::focus_console;
-use super::grid::{Grid, Needs, Slot, StageContent, arrange};
+use super::grid::{Grid, Needs, Slot, StageContent, arrange, slide_box};
 use super::lazy::{LazyComponent, render_lazy, use_second_module};
 use super::share::save::{has_way_back, resume_offer};
 use crate::activity::screen::{Page, Screen, Stage};
@@ -101,6 +101,7 @@ fn layout_needs(state: &State, screen: &Screen) -> Needs {
         pane: state.page.pane,
         has_guide: screen.has_guide,
         is_presenting: state.page.is_presenting,
+        has_slides: state.slides().is_some(),
         is_editing: state.edited_file().is_some(),
         has_words: has_words(state, screen),
         has_result: screen.has_result,
@@ -116,6 +117,7 @@ fn primary_owner(state: &State, screen: &Screen, needs: &Needs, grid: &Grid) -> 
     match () {
         () if grid.shows(Slot::Steps) => "stage",
         () if needs.is_presenting => "presenter",
+        () if needs.has_slides => "guide",
         () if is_guided && screen.controls.action.is_some() && !state.has_small_screen() => "stage",
         () if is_guided || !grid.shows(Slot::Stage) => "guide",
         () if state.session.diagram.replays.is_paused() && state.shows_diagram() => "replay",
@@ -154,7 +156,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let grid = arrange(&needs);
     let slide = state.slide();
     let is_slide = slide.is_some();
-    let main = use_grid(&grid, panes.tabs, if is_slide { slide_scale(needs.window) } else { 1.0 });
+    let main =
+        use_grid(&grid, panes.tabs, if is_slide { slide_scale(slide_box(&needs)) } else { 1.0 });
     let is_guide_resizable =
         grid.shows(Slot::Guide) && Viewport::of(needs.window) == Viewport::Large && !is_slide;
 
@@ -177,7 +180,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     html! {
         <div
             class={classes!("page", (has_story || state.is_cover()).then_some("plain"))}
-            data-slide={slide.map(|it| it.names())}
+            data-slide={slide.filter(|_| needs.is_presenting).map(|it| it.names())}
             data-primary={primary_owner(&state, &screen, &needs, &grid)}
             data-guided={screen.is_guiding.then_some("")}
             data-pane={state.page.pane.as_str()}
@@ -207,7 +210,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { lazy(LazyComponent::Story) }
             { lazy_if(!has_story, LazyComponent::Teaching) }
             <ContextProvider<Selection> context={state.presentation_extras()}>
-                { lazy_if(!has_story && !is_covered, LazyComponent::ManualMode) }
+                { lazy_if(!is_covered, LazyComponent::ManualMode) }
             </ContextProvider<Selection>>
             { render_if(has_strips && state.shows_welcome(), || html! {
                 <Welcome
@@ -229,6 +232,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                     is_covered.then_some("covered"),
                     is_detached.then_some("detached-panes"),
                     (state.page.dialog == Dialog::ExamResult).then_some("has-sheet"),
+                    state.is_editing_slide().then_some("has-editor"),
                 )}
                 data-slots={grid.slot_names()}
                 data-picture={has_picture.to_string()}
@@ -242,7 +246,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
                 <ContextProvider<Selection> context={state.extras(&screen)}>
                     { render_main_pane(controller, &state, &screen) }
                     { lazy(LazyComponent::Explanation) }
-                    { render_terminal(controller, &state, &screen) }
+                    { render_if(!state.is_editing_slide(), || render_terminal(controller, &state, &screen)) }
                 </ContextProvider<Selection>>
                 { render_if(is_guide_resizable, || html! {
                     <Splitter controller={controller.clone()} edge={SplitterId::Lesson} {panes} />
@@ -284,6 +288,7 @@ fn has_pane_nav(state: &State, needs: &Needs) -> bool {
         && needs.pane == Pane::Cluster
         && needs.stage != StageContent::Comparison;
     state.has_small_screen()
+        && !needs.has_slides
         && (needs.has_guide || !(shows_both || needs.is_presenting))
         && needs.stage != StageContent::Nothing
         && !state.is_cover()

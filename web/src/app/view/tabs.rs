@@ -51,6 +51,7 @@ pub(crate) struct Props {
     is_presenting: bool,
     /// Present is a button, and not in the menu.
     has_present: bool,
+    can_present: bool,
     has_new_cluster: bool,
     has_selection: bool,
     shows_heartbeats: bool,
@@ -71,6 +72,7 @@ impl Props {
             is_presenting: state.page.is_presenting,
             has_present: state.page.is_presenting
                 || !(is_calm || state.is_front_page() || state.has_small_screen()),
+            can_present: state.can_present(),
             has_new_cluster: has_new_cluster_button(state, screen),
             has_selection: state.session.diagram.selected.is_some(),
             shows_heartbeats: !state.page.hides_heartbeats,
@@ -193,7 +195,7 @@ pub(crate) fn Tabs(props: &Props) -> Html {
                 { render_menu("more-tabs", label, say("More views"), items) }
             </div>
             <div class="pane-buttons">
-                { render_if(props.has_present, || render_present_button(props)) }
+                { render_if(props.has_present && props.can_present, || render_present_button(props)) }
                 { render_if(props.has_new_cluster, || button("door-button", say("New cluster"))
                     .title(say("This cluster's seed and checks; start a new cluster or a scene"))
                     .on_click(controller.event_callback(PageEvent::Open(Dialog::Start)))) }
@@ -252,7 +254,7 @@ fn render_options(props: &Props) -> Html {
         render_if(props.offers_manual_mode, || {
             button("manual-on", say("Manual mode")).on_click(controller.on_click(enter_manual_mode))
         }),
-        render_if(!props.has_present, || {
+        render_if(!props.has_present && props.can_present, || {
             button("present", say("Present"))
                 .on_click(controller.on_click(|it| crate::app::keyboard::present(it, true)))
         }),

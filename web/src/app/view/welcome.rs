@@ -49,7 +49,7 @@ pub(crate) fn Welcome(props: &Props) -> Html {
             </div>
             <div class="welcome-start">
                 { props.review.clone() }
-                { offer(is_first, story, |it| open_link(it, Link::Story(Default::default()))) }
+                { offer(is_first, story, |it| open_link(it, Link::story(0))) }
                 if props.has_progress {
                     { button("invite", props.next_lesson.clone())
                         .on_click(controller.on_click(|it| send(it, LearnerEvent::Continue))) }

@@ -4,6 +4,7 @@
 pub(crate) mod view;
 
 use crate::activity::handle::{ActivityHandle, PageRequest};
+use crate::activity::learner::LearnerEvent;
 use crate::activity::learner::assignment::{ActiveAssignment, AssignmentEvent, INCIDENT_STEP};
 use crate::activity::learner::progress::PUZZLE_STEP;
 use crate::activity::lesson::exam::unsettled_task;
@@ -14,7 +15,7 @@ use crate::activity::workbench::page::{Dialog, PageEvent, PageState};
 use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
 use crate::widgets::ByIdentity;
-use classroom::{Assignment, DecodeError, Item, ItemResult, Score, Submission};
+use classroom::{Assignment, DecodeError, Item, ItemResult, SET_DRILLS, Score, Submission};
 use practice::TaskAttempt;
 
 /// Joins the assignment in the URL, or continues the one that was active.
@@ -32,11 +33,16 @@ pub(crate) fn restore_assignment(page: &ActivityHandle) {
 }
 
 pub(crate) fn open_assigned_item(page: &ActivityHandle, at: usize) {
-    let link = active_assignment(page).and_then(|it| Some(it.link(it.assignment.items.get(at)?)));
+    let link = active_assignment(page).and_then(|it| it.link(it.assignment.items.get(at)?));
     page.send(PageEvent::Open(Dialog::None));
     if let Some(link) = link {
-        page.send(link);
+        return page.send(link);
     }
+    page.when_loaded(library::PATTERNS, move |page| {
+        let library = page.state().page.library.clone();
+        let set = active_assignment(page).and_then(|it| it.drill_set(at, library.patterns()));
+        set.into_iter().for_each(|it| page.send(LearnerEvent::BeginSet(it)));
+    });
 }
 
 /// Stops the clock and shows the result to hand in.
@@ -107,6 +113,9 @@ impl ActiveAssignment {
                     let is_known = catalogue.puzzle(id).is_some() || find_puzzle(id).is_some();
                     result.steps.extend(is_known.then(|| step(PUZZLE_STEP)))
                 }
+                Item::Drills(_) => {
+                    result.steps = (1..=SET_DRILLS).map(|it| step(&it.to_string())).collect()
+                }
                 Item::Exam(id) => {
                     let score = |task: TaskAttempt| {
                         let score = Score { points: task.points(), maximum: task.maximum() };
@@ -119,7 +128,7 @@ impl ActiveAssignment {
             result
         };
         Some(Submission {
-            assignment: self.assignment.clone(),
+            assignment: self.assignment.without_instructions(),
             name: work.name.trim().into(),
             started_s: work.started_ms.unwrap_or(0) / 1000,
             time_used_s: work.elapsed_s(now_ms),

@@ -3,13 +3,9 @@
 use crate::browser::language::fill;
 use crate::browser::storage::Stores;
 use lesson_data::{Block, Inline, Lesson, LessonStep, Question};
-use session_format::demonstration::{Draft, Step, Words};
+use session_format::demonstration::{Draft, Part, Step, Words};
 
-pub(super) use crate::activity::learner::work::DEMONSTRATION_PREFIX as KEY_PREFIX;
-
-/// In `sessionStorage`: the key of the draft that the editor has open, or the fragment of a link
-/// that is to become one.
-pub(crate) const OPEN_KEY: &str = "etcd-lab.demonstration-open";
+pub(crate) use crate::activity::learner::work::DEMONSTRATION_PREFIX as KEY_PREFIX;
 
 /// The keys and the drafts, newest first. One that this version cannot read stays as it is.
 pub(crate) fn load_all(stores: &Stores) -> Vec<(String, Draft)> {
@@ -30,11 +26,21 @@ pub(crate) fn title(draft: &Draft) -> String {
     if draft.title.trim().is_empty() { words().title } else { draft.title.clone() }
 }
 
+/// The stored drafts that are one recording, and so can be assigned.
+pub(crate) fn load_lessons(stores: &Stores) -> Vec<Part> {
+    let lesson = |(_, draft): (String, Draft)| draft.to_lesson();
+    load_all(stores).into_iter().filter_map(lesson).collect()
+}
+
+pub(crate) fn lesson_title(lesson: &Part) -> String {
+    title(&Draft { title: lesson.title.clone(), parts: Vec::new() })
+}
+
 /// The titles and questions of a draft's lesson, which is all that a table of results needs.
-pub(crate) fn outline(draft: &Draft) -> Lesson {
+pub(crate) fn outline(draft: &Part) -> Lesson {
     let text = |text: &String| vec![Inline::Text(text.clone())];
     let step = |(at, step): (usize, &Step)| LessonStep {
-        id: Draft::step_id(at),
+        id: Part::step_id(at),
         title: step.shown_title(),
         prediction: step.question.as_ref().map(|question| Question {
             text: vec![Block::Paragraph(text(&question.text))],
@@ -44,5 +50,5 @@ pub(crate) fn outline(draft: &Draft) -> Lesson {
         ..LessonStep::default()
     };
     let steps = draft.steps.iter().enumerate().map(step).collect();
-    Lesson { id: draft.id(), title: title(draft), steps, ..Lesson::default() }
+    Lesson { id: draft.id(), title: lesson_title(draft), steps, ..Lesson::default() }
 }

@@ -1,60 +1,91 @@
-//! **Make a demonstration**: the editor that turns the playground's session into a lesson.
+//! The editor of demonstrations and classes.
 //!
-//! `session_format::demonstration` has the draft and its formats. [`update`] has the editor's rules,
-//! and [`drafts`] their storage. The editor's code is in `inside.wasm`.
+//! `session_format::demonstration` has the draft and its formats. [`update`] and [`edits`] have the editor's
+//! rules, and [`drafts`] their storage. Its list stands beside the playground while that is recorded, and
+//! else beside the selected slide. The editor's code is in `inside.wasm`.
 
+mod add;
 pub(crate) mod drafts;
+pub(crate) mod edits;
+pub(crate) mod fields;
+mod list;
 mod outcome;
-mod step;
+mod share;
 pub(crate) mod update;
 pub(crate) mod view;
 
-use super::teacher_tools::{Download, TeacherTools};
+use super::teacher_tools::{render_tool, with_tools};
 use crate::activity::handle::ActivityHandle;
-use crate::activity::link::Link;
+use crate::activity::slides::OPEN_DRAFT_KEY;
 use crate::activity::state::State;
-use crate::activity::workbench::Event;
-use crate::activity::workbench::layout::Pane;
-use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::activity::workbench::library;
 use crate::browser::language::say;
 use crate::browser::site::is_reload;
 use crate::browser::storage::Stores;
-use crate::session::links::draft_link;
+use crate::session::params::Source;
 use crate::widgets::button::button;
 use gloo::utils::window;
 use yew::prelude::*;
 
-/// Opens the editor with the draft that has this key, or else with the playground's session.
-pub(crate) fn open_editor(page: &ActivityHandle, key: Option<&str>) {
-    match key {
-        Some(key) => Stores::of_browser().tab.write(drafts::OPEN_KEY, key),
-        None => Stores::of_browser().tab.remove(drafts::OPEN_KEY),
+/// What the editor is opened with.
+#[derive(Clone, Debug)]
+pub(crate) enum Opening {
+    /// The draft that records the playground's session, or a new one.
+    Playground,
+    /// The draft with this key.
+    Stored(String),
+    /// The same after a reload, beside whatever the page shows.
+    Restored(String),
+    /// A copy of the demonstration in a link's fragment.
+    Link(String),
+    /// A copy of the lesson or presentation with this id.
+    BuiltIn(String),
+    /// The content and the name of a file that the editor has saved.
+    File(Vec<u8>, String),
+}
+
+impl Opening {
+    pub(crate) fn of(source: &Source) -> Opening {
+        match source {
+            Source::Draft(id) => Opening::Stored(format!("{}{id}", drafts::KEY_PREFIX)),
+            Source::Link(fragment) => Opening::Link(fragment.clone()),
+            Source::Lesson(id) => Opening::BuiltIn(id.clone()),
+            _ => Opening::BuiltIn(source.presentation_id().unwrap_or_default()),
+        }
     }
-    page.send(PageEvent::Open(Dialog::None));
-    page.send(Link::Playground);
-    page.send(PageEvent::EditDemonstration(true));
-    page.send(Event::Maximise(None));
-    page.send(Event::Show(Pane::Lesson));
+}
+
+pub(crate) fn open_editor(page: &ActivityHandle, opening: Opening) {
+    let needs_lists = matches!(opening, Opening::BuiltIn(_));
+    let open = move |page: &ActivityHandle| {
+        let opening = opening.clone();
+        with_tools(page, |tools, page| (tools.open_editor)(page, opening));
+    };
+    if !needs_lists {
+        return open(page);
+    }
+    page.when_loaded(library::INDEX, move |page| {
+        page.when_loaded(library::PRESENTATIONS, open.clone())
+    });
 }
 
 pub(crate) fn make_demonstration(page: &ActivityHandle) {
-    open_editor(page, None);
-}
-
-fn close_editor(page: &ActivityHandle) {
-    Stores::of_browser().tab.remove(drafts::OPEN_KEY);
-    page.send(PageEvent::EditDemonstration(false));
-    page.send(Event::Show(Pane::Cluster));
+    open_editor(page, Opening::Playground);
 }
 
 /// Opens the editor again after a reload, or for the link in an address with `draft`.
 pub(crate) fn restore_editor(page: &ActivityHandle) {
     let is_asked =
         window().location().search().is_ok_and(|it| it == "?draft" || it.starts_with("?draft&"));
+    let tab = Stores::of_browser().tab;
+    let is_draft =
+        page.state().slides().is_some_and(|it| matches!(it.link.source, Source::Draft(_)));
     if let Some(fragment) = window().location().hash().ok().filter(|_| is_asked) {
-        open_editor(page, Some(fragment.trim_start_matches('#')));
-    } else if is_reload() && Stores::of_browser().tab.read(drafts::OPEN_KEY).is_some() {
-        page.send(PageEvent::EditDemonstration(true));
+        open_editor(page, Opening::Link(fragment.trim_start_matches('#').into()));
+    } else if let Some(key) = tab.read(OPEN_DRAFT_KEY).filter(|_| is_reload() || is_draft) {
+        open_editor(page, Opening::Restored(key));
+    } else {
+        tab.remove(OPEN_DRAFT_KEY);
     }
 }
 
@@ -72,53 +103,6 @@ pub(crate) fn render_offer(page: &ActivityHandle) -> Html {
     }
 }
 
-/// The stored drafts, for the Teach page.
-pub(crate) fn render_drafts(page: &ActivityHandle) -> Html {
-    let all = drafts::load_all(&Stores::of_browser());
-    let link = draft_link();
-    let is_empty = all.is_empty() && link.is_none();
-    let row = |(key, draft): (String, _)| {
-        let title = drafts::title(&draft);
-        let present = {
-            let page = page.clone();
-            let draft = session_format::demonstration::Draft::clone(&draft);
-            move |_| TeacherTools::get().iter().for_each(|it| (it.present_draft)(&page, &draft))
-        };
-        html! {
-            <li key={key.clone()}>
-                <b>{ title }</b>
-                { button("draft-present", say("Present")).hidden(draft.problem().is_some())
-                    .on_click(present) }
-                { button("demonstration-open", say("Edit"))
-                    .on_click(page.on_click(move |it| open_editor(it, Some(&key)))) }
-            </li>
-        }
-    };
-    html! {
-        <div class="demonstration-list" hidden={is_empty}>
-            <h3>{ say("Your demonstrations") }</h3>
-            <ul>{ for all.into_iter().map(row) }</ul>
-            <a hidden={link.is_none()} href={link.clone()} data-testid="demonstration-edit">
-                { say("Edit this demonstration") }
-            </a>
-        </div>
-    }
-}
-
 pub(crate) fn render_editor(page: ActivityHandle, state: &State) -> Html {
-    if !state.shows_demonstration_editor() {
-        return html! { <span hidden=true /> };
-    }
-    html! {
-        <section
-            class="pane lesson demonstration"
-            aria-label={say("Demonstration")}
-            data-testid="demonstration"
-        >
-            { match TeacherTools::get() {
-                Some(tools) => (tools.render_editor)(page, state),
-                None => html! { <Download {page} /> },
-            } }
-        </section>
-    }
+    render_tool(&page, state, state.shows_demonstration_editor(), |it| it.render_editor)
 }

@@ -10,7 +10,8 @@ use session_format::demonstration::{Step, View};
 pub(super) fn describe(steps: &mut [Step], state: &State) {
     let inputs = &state.session.branches.log().inputs;
     for step in steps {
-        let Some(first) = step.commands.first() else { continue };
+        name_by_action_if_needed(step);
+        let Some(first) = step.commands.first().filter(|_| step.is_recorded()) else { continue };
         let time_us = inputs.get(first.input as usize).map(|it| it.time_us);
         // A reload forgets the sights.
         let sight =
@@ -43,7 +44,7 @@ fn view(sight: &Sight) -> View {
 }
 
 /// Names a step whose action had no button with a label.
-pub(super) fn name_by_action_if_needed(step: &mut Step) {
+fn name_by_action_if_needed(step: &mut Step) {
     if !step.has_own_title && step.title.is_empty() {
         let title = step.shown_commands().next().map(|it| name_action(&it.text));
         step.title = title.unwrap_or_default();

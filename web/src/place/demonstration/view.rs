@@ -1,166 +1,235 @@
-//! The editor's pane: the draft's title, its steps, and the ways to use it.
+//! The editor's pane: the draft's title, its list, and the ways to add to it and to use it.
 
-use super::step::{Field, StepView, render_field};
-use super::update::{Editor, EditorEvent, Surroundings, can_record};
-use super::{close_editor, drafts};
-use crate::activity::handle::ActivityHandle;
+use super::edits::Edit;
+use super::fields::{Field, render_field, render_row};
+use super::update::{Beside, EditorEvent, Surroundings, can_record};
+use super::{Opening, add, list, share};
+use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::learner::StorageRetention;
+use crate::activity::link::Link;
+use crate::activity::slides::OPEN_DRAFT_KEY;
+use crate::activity::slides::deck::Deck;
+use crate::activity::slides::update::SlidesEvent;
 use crate::activity::state::State;
-use crate::activity::workbench::page::PageEvent;
-use crate::browser::dom::field_value;
+use crate::activity::workbench::editor::Editor;
+use crate::activity::workbench::layout::Pane;
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::activity::workbench::{Event, library};
+use crate::browser::dom::{closest, has_modal_dialog};
 use crate::browser::fetch::listen_on_window;
-use crate::browser::files::download;
 use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
 use crate::session::branches::Branches;
-use crate::session::links::{lesson_url, render_length_warning};
+use crate::session::params::{SlidePlace, SlidesLink};
+use crate::session::section::Section;
 use crate::widgets::button::button;
 use crate::widgets::icons::{Icon, render_icon_button};
-use crate::widgets::link_field::LinkField;
-use crate::widgets::reveal::use_reveal;
-use crate::widgets::{ByIdentity, capture, keep, use_watch};
-use gloo::dialogs::confirm;
-use gloo::utils::window;
-use session_format::demonstration::{Draft, Problem};
-use session_format::{archive, lesson_link};
+use crate::widgets::{ByIdentity, keep, use_watch};
+use gloo::events::{EventListener, EventListenerOptions};
+use session_format::demonstration::Draft;
 use session_input::SessionInput;
-use std::cell::RefCell;
 use std::rc::Rc;
+use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-#[derive(Properties, PartialEq)]
-struct Props {
-    page: ActivityHandle,
-    session: SessionFacts,
+pub(crate) fn open(page: &ActivityHandle, opening: Opening) {
+    if let Opening::File(bytes, name) = &opening
+        && Draft::from_zip(bytes).is_none()
+    {
+        return page.send(PageEvent::Notice(fill(
+            "{0} is not a demonstration that the editor has saved.",
+            &[name],
+        )));
+    }
+    if !matches!(opening, Opening::Restored(_)) {
+        page.send(PageEvent::Open(Dialog::None));
+        page.send(PageEvent::Present(false));
+    }
+    // The playground's draft can only be found beside its session.
+    if matches!(opening, Opening::Playground) {
+        page.send(Link::Playground);
+    }
+    page.send(PageRequest::Load(library::INDEX));
+    page.send(PageRequest::Load(library::PRESENTATIONS));
+    send(page, EditorEvent::Open(opening));
 }
 
-/// The draft follows the session whenever one of these changes.
-#[derive(Clone, PartialEq)]
-struct SessionFacts {
-    branches: ByIdentity<Branches>,
-    is_ready: bool,
-    can_record: bool,
-    retention: StorageRetention,
-}
-
-pub(crate) fn render(page: ActivityHandle, state: &State) -> Html {
-    let session = SessionFacts {
-        branches: ByIdentity(Rc::clone(&state.session.branches)),
-        is_ready: state.session.ready
-            && !state.session.is_opening
-            && state.session.seeking.is_none(),
-        can_record: can_record(state),
-        retention: state.page.learner.retention,
-    };
-    html! { <EditorPane key={state.page.demonstration_editor.unwrap_or(0)} {page} {session} /> }
-}
-
-fn with_surroundings<R>(page: &ActivityHandle, then: impl FnOnce(&Surroundings<'_>) -> R) -> R {
-    let state = page.state();
-    then(&Surroundings {
+/// Applies an event, and shows what belongs beside the list.
+pub(super) fn send(page: &ActivityHandle, event: EditorEvent) {
+    let state = page.state().clone();
+    let before = state.page.editor.clone();
+    if before.is_none() && !matches!(event, EditorEvent::Open(_)) {
+        return;
+    }
+    let mut editor = before.as_deref().cloned().unwrap_or_default();
+    let around = Surroundings {
         state: &state,
         stores: &Stores::of_browser(),
+        language: crate::browser::language::current_code(),
         now_ms: crate::browser::now_ms(),
-    })
+    };
+    let beside = editor.update(event, &around);
+
+    let has_changed = before.is_none_or(|it| !Rc::ptr_eq(&it.draft, &editor.draft));
+    let source = editor.source();
+    page.send(PageEvent::Editor(Some(ByIdentity(Rc::new(editor)))));
+    match beside {
+        Beside::Same if has_changed && state.slides().is_some() => page.send(SlidesEvent::Load),
+        Beside::Same => {}
+        Beside::Playground => {
+            page.send(Link::Playground);
+            page.send(Event::Maximise(None));
+            page.send(Event::Show(Pane::Lesson));
+        }
+        Beside::Slide(row) => {
+            let place = SlidePlace { part: row.part, step: row.step.unwrap_or(0), slide: 0 };
+            page.send(Link::Slides(SlidesLink { place, ..SlidesLink::new(source) }));
+        }
+    }
+}
+
+pub(super) fn on_edit<E: 'static>(
+    page: &ActivityHandle,
+    edit: impl Fn(E) -> Edit + 'static,
+) -> Callback<E> {
+    let page = page.clone();
+    Callback::from(move |value| send(&page, EditorEvent::Edit(edit(value))))
+}
+
+pub(super) fn on_click(page: &ActivityHandle, event: EditorEvent) -> Callback<MouseEvent> {
+    page.on_click(move |page| send(page, event.clone()))
+}
+
+pub(super) fn close(page: &ActivityHandle) {
+    let has_slide = page.state().slides().is_some();
+    Stores::of_browser().tab.remove(OPEN_DRAFT_KEY);
+    page.send(PageEvent::Editor(None));
+    page.send(Event::Show(Pane::Cluster));
+    if has_slide {
+        page.send(Link::Playground);
+        page.send(PageRequest::OpenSection(Section::Demonstrations));
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ListenerProps {
+    page: ActivityHandle,
+    /// The draft follows the playground whenever one of these changes.
+    session: Option<(ByIdentity<Branches>, bool)>,
 }
 
 #[component]
-fn EditorPane(props: &Props) -> Html {
-    let Props { page, session } = props;
-    let cell = use_memo((), |()| RefCell::new(with_surroundings(page, Editor::open)));
-    let redraw = use_force_update();
-    let send = Callback::from({
-        let page = page.clone();
-        let cell = Rc::clone(&cell);
-        move |event| {
-            with_surroundings(&page, |around| cell.borrow_mut().update(event, around));
-            redraw.force_update();
-        }
+fn Listener(ListenerProps { page, session }: &ListenerProps) -> Html {
+    use_watch(session.clone(), page.clone(), |_, page| send(&page, EditorEvent::Follow));
+    use_watch((), page.clone(), |(), page| {
+        // Another tab has changed the storage.
+        let own = page.clone();
+        let storage = listen_on_window("etcdlab-store", move |_| send(&own, EditorEvent::Follow));
+        let options = EventListenerOptions::enable_prevent_default();
+        let keys = EventListener::new_with_options(
+            &gloo::utils::document(),
+            "keydown",
+            options,
+            move |event| {
+                let key: &KeyboardEvent = event.unchecked_ref();
+                let is_elsewhere = closest(event, ".console, .own-undo").is_some()
+                    || has_modal_dialog()
+                    || page.state().page.library.is_open();
+                match key.key().to_lowercase().as_str() {
+                    _ if is_elsewhere || !(key.ctrl_key() || key.meta_key()) => return,
+                    "z" if !key.shift_key() => send(&page, EditorEvent::Undo),
+                    "z" | "y" => send(&page, EditorEvent::Redo),
+                    _ => return,
+                }
+                event.prevent_default();
+            },
+        );
+        keep((storage, keys))
     });
-    use_watch(session.clone(), send.clone(), move |_, send| send.emit(EditorEvent::Follow));
+    Html::default()
+}
 
-    // Another tab has changed the storage.
-    use_watch((), send.clone(), move |(), send| {
-        keep(listen_on_window("etcdlab-store", move |_| send.emit(EditorEvent::Follow)))
-    });
-
-    let editor = cell.borrow().clone();
-    let draft = &editor.draft;
-    let fragment = use_memo((draft.clone(), drafts::words().goal), |(draft, _)| {
-        draft.to_files(&drafts::words()).map(|files| (draft.id(), lesson_link::encode(&files)))
-    });
-    let others = use_memo((editor.key.clone(), draft.steps.is_empty()), |(open, _)| {
-        let others = drafts::load_all(&Stores::of_browser()).into_iter().filter(|it| it.0 != *open);
-        Vec::from_iter(others.map(|(key, draft)| (key, drafts::title(&draft))))
-    });
-    let scroller = use_reveal(
-        Some("[aria-current=step]"),
-        [draft.steps.len(), editor.selected.unwrap_or(0), 0],
-    );
+pub(crate) fn render(page: ActivityHandle, state: &State) -> Html {
+    let Some(editor) = state.page.editor.as_deref() else { return Html::default() };
+    let page = &page;
+    let session = &state.session;
+    let is_ready = session.ready && !session.is_opening && session.seeking.is_none();
+    let session =
+        state.slides().is_none().then(|| (ByIdentity(Rc::clone(&session.branches)), is_ready));
+    let shown = state.slides().and_then(|it| it.deck.clone());
+    let deck = shown.filter(|it| it.parts.len() == editor.draft.parts.len());
+    let deck = deck.unwrap_or_else(|| Rc::new(Deck::new(&editor.draft, &state.page.library, None)));
 
     let title = Field {
         label: say("Title of the demonstration"),
         placeholder: say("Name your demonstration"),
-        value: &draft.title,
+        value: &editor.draft.title,
         testid: "demonstration-title",
         is_one_line: true,
     };
-    let has_kubernetes = page.state().session.params.options.kubernetes && !editor.is_detached
-        || draft.steps.iter().any(|step| step.view.needs_kubernetes());
-    let has_job = draft.steps.iter().flat_map(|it| &it.commands).any(|it| it.text.ends_with('&'));
-    let step =
-        |(at, step)| StepView { editor: &editor, at, send: &send, has_kubernetes }.render(step);
-
+    let minutes: u32 = deck.parts.iter().map(|it| u32::from(it.minutes)).sum();
+    let history = |testid, label, event, is_empty| {
+        button(testid, label).class("borderless").disabled(is_empty).on_click(on_click(page, event))
+    };
     html! {
         <>
-            <div class="demonstration-head">
-                { render_field(title, &send, EditorEvent::Title) }
-                { render_icon_button(
-                    Icon::Close,
-                    say("Close. The draft is kept."),
-                    "demonstration-close",
-                    page.on_click(close_editor),
-                ) }
-            </div>
-            { render_notices(&editor, session, &send) }
-            <div class="demonstration-page" ref={scroller}>
-                <p class="muted" hidden={draft.steps.is_empty()}>
-                    { say("Each thing that you did is a step. Change any text.") }
-                </p>
-                <ol>{ for draft.steps.iter().enumerate().map(step) }</ol>
-                <p class="muted" hidden={!has_job}>
-                    { say("A command with & was still running at your next action, so \
-                           its output may come in a later step.") }
-                </p>
-                <p class="muted" hidden={editor.is_detached || !session.can_record}>
-                    { say("Type a command or click in the diagram to add a step.") }
-                </p>
-                { render_drafts(&editor, &others, &send) }
-            </div>
-            <p class="callout" role="status" hidden={editor.undo.is_none()}>
-                <span>{ say("The steps have changed. A deletion can change later pod names and leaders.") }</span>
-                { button("demonstration-undo", say("Undo"))
-                    .on_click(send.reform(|_| EditorEvent::Undo)) }
-            </p>
-            { render_actions(page, draft, &fragment) }
+            <section class="pane lesson demonstration" aria-label={say("Demonstration")} data-testid="demonstration">
+                <Listener page={page.clone()} {session} />
+                <div class="demonstration-bar">
+                    <span class="hint">{ (minutes > 0).then(|| fill("{0} min", &[&minutes])) }</span>
+                    { history("demonstration-undo", say("Undo"), EditorEvent::Undo, editor.undo.is_empty()) }
+                    { history("demonstration-redo", say("Redo"), EditorEvent::Redo, editor.redo.is_empty()) }
+                    { render_icon_button(
+                        Icon::Close,
+                        say("Close. The draft is kept."),
+                        "demonstration-close",
+                        page.on_click(close),
+                    ) }
+                </div>
+                <div class="demonstration-head">{ render_field(title, on_edit(page, Edit::Title)) }</div>
+                { render_notices(page, editor, state) }
+                { list::render_list(page, editor, state, &deck) }
+                <div class="demonstration-actions share">
+                    <share::LinkRow page={page.clone()} draft={ByIdentity(Rc::clone(&editor.draft))} />
+                    <div class="verbs">
+                        <add::AddMenu page={page.clone()} library={state.page.library.clone()} />
+                        { share::render_menu(page, editor) }
+                        { share::render_present_button(page, editor) }
+                    </div>
+                </div>
+            </section>
+            if let Some(slides) = state.slides() {
+                { render_row(page, editor, state, slides) }
+            }
         </>
     }
 }
 
-fn render_notices(editor: &Editor, session: &SessionFacts, send: &Callback<EditorEvent>) -> Html {
-    let uploads = session.branches.log().inputs.iter().filter_map(|input| match &input.what {
-        SessionInput::Upload { name, .. } if !editor.is_detached => Some(name.as_str()),
-        _ => None,
-    });
+fn render_notices(page: &ActivityHandle, editor: &Editor, state: &State) -> Html {
+    let is_playground = state.slides().is_none();
+    let is_recording = is_playground && !editor.is_detached;
+    let uploads =
+        state.session.branches.log().inputs.iter().filter_map(|input| match &input.what {
+            SessionInput::Upload { name, .. } if is_recording => Some(name.as_str()),
+            _ => None,
+        });
     let uploads = draw::wording::ellipsise(&Vec::from_iter(uploads).join(", "), 80);
     html! {
         <>
-            <p class="callout" hidden={!editor.is_detached} data-testid="demonstration-detached">
-                <span>{ say("This draft comes from another session, so new commands are not added to it.") }</span>
-                { button("demonstration-new", say("Make one from this session"))
-                    .on_click(send.reform(|_| EditorEvent::OpenPresent)) }
+            <p class="callout" hidden={!(is_recording && can_record(state))} data-testid="demonstration-recording">
+                { say(
+                    "Recording. Each command, and each click in the diagram, becomes a step. \
+                     Click a step to edit its slides.",
+                ) }
             </p>
-            <p class="callout warn" hidden={session.can_record}>
+            <p class="callout" hidden={!(is_playground && editor.is_detached)} data-testid="demonstration-detached">
+                <span>{ say("This cluster is not being recorded.") }</span>
+                { button(
+                    "demonstration-new",
+                    say("Record it as a new part")).on_click(on_click(page, EditorEvent::Record),
+                ) }
+            </p>
+            <p class="callout warn" hidden={!is_playground || can_record(state)}>
                 { say("This cluster has no scene that a lesson could name. Start a scene, and work there.") }
             </p>
             <p class="callout warn" hidden={uploads.is_empty()} data-testid="demonstration-uploads">
@@ -173,119 +242,10 @@ fn render_notices(editor: &Editor, session: &SessionFacts, send: &Callback<Edito
             <p class="callout warn" hidden={!editor.is_link_refused} data-testid="demonstration-refused">
                 { say("That link holds no demonstration, or its files were edited by hand. It cannot become a draft.") }
             </p>
-            <p class="callout warn" hidden={session.retention != StorageRetention::SevenDays}>
+            <p class="callout warn" hidden={state.page.learner.retention != StorageRetention::SevenDays}>
                 { say("This browser deletes drafts after seven days without a visit. Keep the link or the \
                     saved lesson.") }
             </p>
         </>
-    }
-}
-
-/// `others` has the keys and the titles of the other stored drafts.
-fn render_drafts(
-    editor: &Editor,
-    others: &[(String, String)],
-    send: &Callback<EditorEvent>,
-) -> Html {
-    let onchange = send.reform(|event: Event| EditorEvent::Open(field_value(&event)));
-    let delete = send.filter_reform(|_: MouseEvent| {
-        let question = fill("Delete this draft from this browser? Its links keep working.", &[]);
-        confirm(&question).then_some(EditorEvent::DeleteDraft)
-    });
-    html! {
-        <div class="demonstration-drafts">
-            <select
-                key={editor.key.clone()}
-                aria-label={say("Open another draft")}
-                hidden={others.is_empty()}
-                data-testid="demonstration-drafts"
-                {onchange}
-            >
-                <option selected=true disabled=true>{ say("Open another draft") }</option>
-                { for others.iter().map(|(key, title)| html! {
-                    <option value={key.clone()} selected=false>{ title }</option>
-                }) }
-            </select>
-            { button("demonstration-discard", say("Delete the draft")).key("delete")
-                .class("borderless").hidden(editor.draft.steps.is_empty())
-                .on_click(move |click| _ = delete.emit(click)) }
-        </div>
-    }
-}
-
-fn describe_problem(problem: Problem) -> String {
-    match problem {
-        Problem::NoSteps => fill("The link appears with the first step.", &[]),
-        Problem::NoQuestionText(at) => {
-            fill("Step {0}: write the question, or remove it.", &[&(at + 1)])
-        }
-        Problem::EmptyOption(at) => fill("Step {0}: one of the answers is empty.", &[&(at + 1)]),
-        Problem::NoRightOption(at) => fill("Step {0}: mark the right answer.", &[&(at + 1)]),
-    }
-}
-
-/// Opens its slides in a new tab.
-pub(crate) fn present_draft(page: &ActivityHandle, draft: &Draft) {
-    let fragment = draft.to_files(&drafts::words()).ok().and_then(|it| lesson_link::encode(&it));
-    let Some(fragment) = fragment else {
-        return page.send(PageEvent::Notice(describe_length()));
-    };
-    let url = lesson_url(&format!("lesson={}&present", draft.id()), &fragment);
-    _ = window().open_with_url_and_target_and_features(&url, "_blank", "noopener");
-}
-
-fn describe_length() -> String {
-    fill("This is too long for a link. Save it as a lesson, and hand out that file.", &[])
-}
-
-/// `lesson` has the lesson's id and its fragment, if it fits into one.
-fn render_actions(
-    page: &ActivityHandle,
-    draft: &Draft,
-    lesson: &Result<(String, Option<String>), Problem>,
-) -> Html {
-    let (id, fragment) = lesson.clone().unwrap_or_default();
-    let problem = match lesson {
-        Err(problem) => describe_problem(*problem),
-        Ok((_, None)) => describe_length(),
-        Ok(_) => String::new(),
-    };
-
-    let present = capture!([page, draft], move |_| present_draft(&page, &draft));
-    let save = {
-        let draft = draft.clone();
-        let name = format!("{id}.zip");
-        move |_| {
-            _ = draft.to_files(&drafts::words()).map(|it| download(&name, &archive::write(&it)))
-        }
-    };
-    let link = fragment.map(|it| lesson_url(&format!("lesson={id}"), &it));
-    html! {
-        <div class="demonstration-actions share">
-            <div>
-                if let Some(link) = &link {
-                    <LinkField
-                        key={link.clone()}
-                        label={say("Link to the demonstration")}
-                        link={link.clone()}
-                        testid="demonstration-link"
-                        is_primary=false
-                    />
-                }
-            </div>
-            { render_length_warning(link.as_deref().unwrap_or_default()) }
-            <p class="hint" role="status" hidden={problem.is_empty()} data-testid="demonstration-problem">
-                { problem.clone() }
-            </p>
-            <div class="verbs">
-                { button("demonstration-present", say("Present")).class("primary")
-                    .title(say("Opens in a new tab")).disabled(link.is_none()).on_click(present) }
-                { button("demonstration-assign", say("Assign it"))
-                    .hidden(!page.state().session.params.course.is_empty()).disabled(link.is_none())
-                    .on_click(page.callback::<MouseEvent>(PageEvent::AssignDraft(id.clone()))) }
-                { button("demonstration-save", say("Save as a lesson")).disabled(lesson.is_err())
-                    .on_click(save) }
-            </div>
-        </div>
     }
 }

@@ -8,7 +8,6 @@ use crate::activity::learner::next::Course;
 use crate::activity::lesson::Phase;
 use crate::activity::state::State;
 use crate::browser::fetch::fetch;
-use lesson_data::story::STORIES;
 use yew::prelude::*;
 
 pub(crate) fn render(page: &ActivityHandle, state: &State) -> Html {
@@ -16,7 +15,7 @@ pub(crate) fn render(page: &ActivityHandle, state: &State) -> Html {
         Activity::Lesson(it) => {
             it.is_guiding() && matches!(it.active_run().phase, Phase::Open | Phase::Passed)
         }
-        Activity::Story(_) => state.session.started,
+        Activity::Slides(slides) => slides.is_story() && state.session.started,
         _ => false,
     };
     html! { if is_usable { <FetchAhead key={page.session().epoch()} page={page.clone()} /> } }
@@ -43,8 +42,8 @@ fn FetchAhead(Props { page }: &Props) -> Html {
 fn fetch_next_lesson(page: &ActivityHandle) {
     let state = page.state().clone();
     let next = Course::of(&state.page).and_then(|course| match &state.activity {
-        Activity::Story(story) => {
-            STORIES[story.place.story].lesson.map_or(course.next(), |id| course.card(id))
+        Activity::Slides(slides) => {
+            slides.deck.as_ref()?.next_lesson.as_ref().map_or(course.next(), |id| course.card(id))
         }
         _ => course.after(course.card(&state.lesson()?.link.lesson)?),
     });

@@ -1,30 +1,29 @@
-//! The presenter window: the current step's notes and solution, the next step, and a Next button.
+//! The presenter window: the notes of the shown slide, the next slide, and a clock.
 //!
 //! It is an empty pop-up into which the main window renders through a portal. It therefore has no
 //! script and no cluster of its own, and always shows the main window's state.
 
-use super::{NextAction, advance_presentation, next_presenter_action};
-use crate::activity::handle::ActivityHandle;
-use crate::activity::lesson::LessonState;
-use crate::activity::lesson::slides::Slide;
-use crate::activity::lesson::update::LessonEvent;
-use crate::activity::lesson::view::format_step_position;
+use super::Remote;
+use super::bar::format_position;
+use super::slide::answer_letter;
+use crate::activity::guide::player::shown_solution;
+use crate::activity::handle::{ActivityHandle, use_ticks};
 use crate::activity::lesson::view::prose::{render_blocks, render_inlines};
+use crate::activity::slides::Slides;
 use crate::activity::state::State;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::page::PageEvent;
-use crate::browser::language;
-use crate::browser::language::{fill, say};
+use crate::browser::language::{self, fill, say};
+use crate::browser::now_ms;
 use crate::browser::storage::Stores;
 use crate::session::replay::ReplayEvent;
 use crate::widgets::button::button;
-use crate::widgets::player::Command;
+use crate::widgets::text::render_code_spans;
 use crate::widgets::{ByIdentity, keep, use_watch};
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::window;
 use js_sys::{Function, Reflect};
-use lesson_data::library::Category;
-use lesson_data::{Lesson, Question};
+use lesson_data::Block;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Window};
@@ -36,18 +35,9 @@ const CLOSE_TIMER_KEY: &str = "etcd-lab.presenter-timer";
 const RELOAD_MS_MAX: i32 = 15_000;
 const WINDOW_FEATURES: &str = "popup,width=960,height=680";
 
-#[derive(Properties, PartialEq)]
-pub(crate) struct Props {
-    pub(crate) page: ActivityHandle,
-    /// Without a lesson, it is empty.
-    pub(crate) learning: Rc<LessonState>,
-    pub(crate) window: Option<ByIdentity<Window>>,
-    pub(crate) next: NextAction,
-}
-
 pub(crate) fn render_open_button(page: &ActivityHandle) -> Html {
     button("presenter-button", say("Presenter window"))
-        .title(say("Show notes, the solution and the next step in a second window"))
+        .title(say("Show your notes, the next slide and a clock in a second window"))
         .on_click(page.on_click(open_window))
 }
 
@@ -126,19 +116,18 @@ fn listen(page: &ActivityHandle, window: &Window) -> Option<[EventListener; 4]> 
     let click = EventListener::new(window, "click", move |event| {
         let target = event.target().map(JsCast::unchecked_into::<Element>);
         match target.and_then(|it| it.get_attribute("data-testid")).as_deref() {
-            Some("presenter-next") => advance_presentation(&clicked),
+            Some("presenter-next") => Remote::Next.perform(&clicked),
+            Some("presenter-back") => Remote::Back.perform(&clicked),
             Some("presenter-replay") => clicked.send(Event::Replay(ReplayEvent::Repeat)),
             _ => {}
         }
     });
     let options = EventListenerOptions::enable_prevent_default();
     let keys = EventListener::new_with_options(window, "keydown", options, move |event| {
-        match Command::for_key(&event.unchecked_ref::<KeyboardEvent>().key()) {
-            Some(Command::Next) => advance_presentation(&pressed),
-            Some(Command::Back) => crate::place::presenting::rewind_presentation(&pressed),
-            _ => return,
+        if let Some(remote) = Remote::for_key(&event.unchecked_ref::<KeyboardEvent>().key()) {
+            event.prevent_default();
+            remote.perform(&pressed);
         }
-        event.prevent_default();
     });
     let forget = EventListener::new(window, "pagehide", move |_| {
         closed.send(PageEvent::PresenterWindow(None))
@@ -152,28 +141,24 @@ fn listen(page: &ActivityHandle, window: &Window) -> Option<[EventListener; 4]> 
     Some([click, keys, forget, leave])
 }
 
+#[derive(Properties, PartialEq)]
+struct Props {
+    page: ActivityHandle,
+    slides: Option<ByIdentity<Slides>>,
+    window: Option<ByIdentity<Window>>,
+}
+
 pub(crate) fn render(page: ActivityHandle, state: &State) -> Html {
-    let next = next_presenter_action(&page.state());
-    let learning = state.lesson().cloned().unwrap_or_default();
-    html! { <PresenterWindow {page} {learning} window={state.page.presenter_window.clone()} {next} /> }
+    let slides = state.slides().cloned().map(ByIdentity);
+    html! { <PresenterWindow {page} {slides} window={state.page.presenter_window.clone()} /> }
 }
 
 #[component]
-pub(crate) fn PresenterWindow(props: &Props) -> Html {
+fn PresenterWindow(props: &Props) -> Html {
     let window = props.window.clone();
     use_watch(window.clone(), props.page.clone(), move |window, page| {
         keep(window.as_ref().and_then(|window| listen(&page, window)))
     });
-    let learning = &props.learning;
-    let at = learning.reading.unwrap_or(learning.run_to_render().step_index);
-    let lesson = learning.lesson.as_ref().filter(|_| learning.category() != Category::Exams);
-    let shown = lesson.filter(|_| window.is_some()).map(|lesson| (lesson.id.clone(), at));
-    use_watch(shown, props.page.clone(), move |shown, page| {
-        if let Some((_, at)) = shown {
-            page.send(LessonEvent::SolutionsSeen(Some(*at)));
-        }
-    });
-
     let body = window.and_then(|window| window.document()?.body());
     html! {
         <span hidden=true>
@@ -182,129 +167,128 @@ pub(crate) fn PresenterWindow(props: &Props) -> Html {
     }
 }
 
-fn render_page(props: &Props) -> Html {
-    let learning = &props.learning;
-    let at = learning.reading.unwrap_or(learning.run_to_render().step_index);
-    let lesson = learning.lesson.as_ref();
-    let effect = say(match props.next {
-        NextAction::PlaySolution => "Next: run the solution",
-        NextAction::Slide(Slide::Conclusion) => "Next: show the conclusion",
-        NextAction::Slide(_) | NextAction::Replay => "Next slide",
-        NextAction::Return => "Next: return to the script",
-        NextAction::Step => "Next: go to the next step",
-        NextAction::Message => "Next: deliver one message",
-        NextAction::Conclude | NextAction::Wait | NextAction::Nothing => "Next",
-    });
-    let message =
-        |text: AttrValue| html! { <p key="message" class="presenter-message">{ text }</p> };
-    let content = match lesson {
-        None => message(say(
-            "Open a lesson or a demonstration in the main window to see its notes here.",
-        )),
-        Some(_) if !learning.allows_help() || learning.category() == Category::Exams => message(
-            say("Notes and solutions are hidden in an exam and in an assignment without hints."),
-        ),
-        Some(lesson) => render_step(&props.page, lesson, at, learning.assigned_item().is_none()),
-    };
-    let is_lesson = learning.category() == Category::Lessons;
+#[derive(Properties, PartialEq)]
+struct ClockProps {
+    page: ActivityHandle,
+    /// The index of the shown part, and its planned minutes.
+    part: Option<(usize, u8)>,
+}
+
+/// The time of day, and how long the part has been shown.
+#[component]
+fn Clock(ClockProps { page, part }: &ClockProps) -> Html {
+    use_ticks(page, true);
+    let since_ms = use_memo(*part, |_| now_ms());
+    let minutes = now_ms().saturating_sub(*since_ms) / 60_000;
+    let planned = part.map(|it| it.1).filter(|it| *it > 0);
+    let now = js_sys::Date::new_0();
+    html! {
+        <span class="presenter-clock" data-testid="presenter-clock">
+            <b>{ format!("{}:{:02}", now.get_hours(), now.get_minutes()) }</b>
+            <span class={if planned.is_some_and(|it| minutes > it.into()) { "bad" } else { "hint" }}>
+                { planned.map(|it| fill("{0} of {1} min", &[&minutes, &it])) }
+            </span>
+        </span>
+    }
+}
+
+fn render_page(Props { page, slides, .. }: &Props) -> Html {
+    let slides = slides.as_deref();
+    let part = slides.and_then(|it| Some((it.place().part, it.part()?.minutes)));
     html! {
         <div
             class="presenter"
             role="main"
             data-testid="presenter"
-            data-step={lesson.map(|it| it.steps.get(at).map_or("end".into(), |step| step.id.clone()))}
+            data-step={slides.and_then(Slides::step).map(|it| it.id.clone())}
         >
             <div class="presenter-head">
-                <h1 lang={lesson.map(|it| it.language.clone())}>
-                    { lesson.map_or("etcd-lab", |it| &it.title).to_string() }
-                </h1>
-                <span class="hint" data-testid="presenter-place">
-                    { lesson.filter(|_| is_lesson).map(|it| format_step_position(it, at)) }
-                </span>
-                <button data-testid="presenter-replay">{ say("Replay") }</button>
-                // A disabled button would lose the keyboard focus while a solution runs.
-                <button
-                    class="primary"
-                    aria-disabled={matches!(props.next, NextAction::Wait | NextAction::Nothing).to_string()}
-                    data-testid="presenter-next"
-                >
-                    { effect }
-                </button>
+                <h1>{ slides.map_or("etcd-lab".into(), Slides::part_title) }</h1>
+                <span class="hint" data-testid="presenter-place">{ slides.map(format_position) }</span>
+                <Clock page={page.clone()} {part} />
+                <button hidden={slides.is_some()} data-testid="presenter-replay">{ say("Replay") }</button>
+                <button data-testid="presenter-back">{ say("Back") }</button>
+                <button class="primary" data-testid="presenter-next">{ say("Next") }</button>
             </div>
-            <div class="presenter-body" tabindex="0">{ content }</div>
+            <div class="presenter-body" tabindex="0">
+                if let Some(slides) = slides {
+                    <div class="presenter-columns">{ render_notes(page, slides) }{ render_upcoming(slides) }</div>
+                } else {
+                    <p class="presenter-message">
+                        { say("Open a lesson or a demonstration in the main window to see its notes here.") }
+                    </p>
+                }
+            </div>
         </div>
     }
 }
 
-/// The answers to assigned questions are marked, so they stay hidden.
-fn render_step(page: &ActivityHandle, lesson: &Lesson, at: usize, has_answers: bool) -> Html {
-    let lang = &AttrValue::from(lesson.language.clone());
-    let answer = |question: &Question| {
-        let right = question.options.get(usize::from(question.correct_option));
-        html! {
-            <div class="presenter-answer">
-                { render_blocks(page, lang, &question.text) }
+fn render_notes(page: &ActivityHandle, slides: &Slides) -> Html {
+    let Some((part, step)) = slides.part().zip(slides.step()) else { return html! { <div /> } };
+    let lang = &AttrValue::from(part.script.language.clone());
+    let section = |title: AttrValue, blocks: &[Block]| {
+        html! { <section hidden={blocks.is_empty()}><h2>{ title }</h2>{ render_blocks(page, lang, blocks) }</section> }
+    };
+    let answer = step.prediction.as_ref().and_then(|question| {
+        let at = usize::from(question.correct_option);
+        Some(html! {
+            <section class="presenter-answer">
+                <h2>{ say("Answer") }</h2>
                 <p class="right" data-testid="presenter-answer">
-                    { "\u{2713} " }
-                    { for right.map(|it| render_inlines(lang, it)) }
+                    { format!("{}: ", answer_letter(at)) }{ render_inlines(lang, question.options.get(at)?) }
                 </p>
                 { render_blocks(page, lang, &question.explanation) }
+            </section>
+        })
+    });
+    html! {
+        <div>
+            <h3 {lang} data-testid="presenter-title">{ render_code_spans(&step.label()) }</h3>
+            <div class="presenter-notes" data-testid="presenter-notes">
+                { section(say("Speaker notes"), &step.notes) }
+                { section(say("Text"), &step.text) }
+                { section(say("Explanation"), &step.after) }
+            </div>
+            { answer }
+        </div>
+    }
+}
+
+fn render_upcoming(slides: &Slides) -> Html {
+    let deck = slides.deck.clone().unwrap_or_default();
+    let next = deck.neighbour(slides.place(), 1).and_then(|place| {
+        let part = &deck.parts[place.part];
+        Some((part.index_of(place).map(|at| &part.slides[at]), part.script.steps.get(place.step)?))
+    });
+    let preview = next.map(|(slide, step)| {
+        let lines = slide.iter().flat_map(|it| &it.output).flat_map(|it| &it.lines);
+        let output = Vec::from_iter(
+            lines.map(|it| format!("{}{}", it.prompt.as_deref().unwrap_or(""), it.text)),
+        );
+        let question = step.prediction.iter().filter(|_| slide.is_none_or(|it| it.has_question));
+        let options =
+            question.flat_map(|it| &it.options).map(|it| lesson_data::Inline::plain_text(it));
+        html! {
+            <div class="presenter-slide">
+                <h3>{ render_code_spans(&slide.map_or(step.label(), |it| it.label(step))) }</h3>
+                <p>{ slide.map(|it| it.plain_text(step)) }</p>
+                <pre translate="no" hidden={output.is_empty()}>{ output.join("\n") }</pre>
+                <ol type="A">{ for options.map(|it| html! { <li>{ it }</li> }) }</ol>
+                <p class="hint">{ slide.map(|it| say(it.kind())) }</p>
             </div>
         }
-    };
-    let Some(step) = lesson.steps.get(at) else {
-        return html! {
-            <div key="end" class="presenter-columns">
-                <section hidden={lesson.quiz.is_empty() || !has_answers}>
-                    <h2>{ say("Quiz answers") }</h2>
-                    { for lesson.quiz.iter().filter(|_| has_answers).map(answer) }
-                </section>
-                <section>
-                    <h2>{ say("Summary") }</h2>
-                    { render_blocks(page, lang, &lesson.debrief) }
-                </section>
-            </div>
-        };
-    };
-    let notes = [&step.text, &step.notes, &step.after];
-    let upcoming = match lesson.steps.get(at + 1) {
-        Some(next) => html! {
-            <div>
-                <h3 {lang}>{ &next.title }</h3>
-                { render_blocks(page, lang, &next.text) }
-            </div>
-        },
-        None => html! {
-            <div><h3>{ say(if lesson.quiz.is_empty() { "Summary" } else { "Quiz" }) }</h3></div>
-        },
-    };
+    });
+    let solution = slides.step().map(|it| shown_solution(it)).unwrap_or_default();
     html! {
-        <div key={format!("{}/{}", lesson.id, step.id)} class="presenter-columns">
-            <div>
-                <section>
-                    <h2>{ say("Current step") }</h2>
-                    <h3 {lang} data-testid="presenter-title">{ &step.title }</h3>
-                    <div class="presenter-notes" data-testid="presenter-notes">
-                        { for notes.map(|it| render_blocks(page, lang, it)) }
-                    </div>
-                </section>
-                <section hidden={step.prediction.is_none() || !has_answers}>
-                    <h2>{ say("Prediction") }</h2>
-                    { for step.prediction.iter().filter(|_| has_answers).map(answer) }
-                </section>
-            </div>
-            <div>
-                <section class="model-solution">
-                    <h2>{ say("Solution") }</h2>
-                    <pre translate="no" data-testid="presenter-solution">
-                        { crate::activity::lesson::timed::shown_solution(step).join("\n") }
-                    </pre>
-                </section>
-                <section class="upcoming" data-testid="presenter-upcoming">
-                    <h2>{ say("Next step") }</h2>
-                    { upcoming }
-                </section>
-            </div>
+        <div>
+            <section class="upcoming" data-testid="presenter-upcoming">
+                <h2>{ say("Next slide") }</h2>
+                { preview.unwrap_or_else(|| html! { <p>{ say("This is the last slide.") }</p> }) }
+            </section>
+            <section class="model-solution" hidden={solution.is_empty()}>
+                <h2>{ say("This step runs") }</h2>
+                <pre translate="no" data-testid="presenter-solution">{ solution.join("\n") }</pre>
+            </section>
         </div>
     }
 }

@@ -1,8 +1,5 @@
-//! **Print slides**: plays the open lesson from its start, and prints one page for each slide.
-//!
-//! The lesson plays in the page's own session, so this works wherever the lesson came from. It
-//! uses the temporary branch of "Show me", which leaves the learner's progress and cluster as they were.
-//! The dialog and the pages are in `inside.wasm`.
+//! **Print slides**: shows each slide of the presentation, and prints one page for it. The dialog and the
+//! pages are in `inside.wasm`.
 
 mod view;
 
@@ -24,7 +21,8 @@ struct Props {
 }
 
 pub(crate) fn render_slides(page: ActivityHandle, state: &State) -> Option<Html> {
-    (state.page.dialog == Dialog::Slides).then(|| html! { <Loader {page} /> })
+    (matches!(state.page.dialog, Dialog::Slides { .. }) && state.slides().is_some())
+        .then(|| html! { <Loader {page} /> })
 }
 
 #[component]

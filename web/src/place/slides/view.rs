@@ -1,20 +1,19 @@
-//! The dialog that plays the lesson and takes its pictures, and the printed pages.
+//! The dialog that goes through the slides and takes their pictures, and the printed pages.
 
 use super::Props;
 use crate::activity::handle::ActivityHandle;
-use crate::activity::lesson::update::LessonEvent;
-use crate::activity::lesson::view::{format_step_position, print_page};
-use crate::activity::lesson::{Phase, Run};
-use crate::activity::workbench::Event;
-use crate::activity::workbench::layout::Pane;
-use crate::activity::workbench::page::{PageEvent, PageState};
+use crate::activity::lesson::view::print_page;
+use crate::activity::slides::update::SlidesEvent;
+use crate::activity::workbench::page::{Dialog, PageEvent};
+use crate::browser::dom::element_by_selector;
 use crate::browser::fetch::{call_boot, fetch};
 use crate::browser::language::{fill, say};
-use crate::place::presenting::{NextAction, advance_presentation, next_presenter_action};
+use crate::place::presenting::bar::format_position;
+use crate::place::presenting::set_presenting;
+use crate::session::params::SlidePlace;
 use crate::widgets::button::button;
 use crate::widgets::modal::Modal;
 use crate::widgets::{capture, use_watch};
-use lesson_data::Lesson;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
@@ -22,94 +21,65 @@ use yew::platform::spawn_local;
 use yew::platform::time::sleep;
 use yew::prelude::*;
 
-const POLL: Duration = Duration::from_millis(100);
-/// How many polls a step may take to meet its goals after its solution.
-const GOAL_POLLS_MAX: u32 = 600;
+const POLL: Duration = Duration::from_millis(50);
 /// The views query their data and finish their animations within this time.
 const SETTLE: Duration = Duration::from_millis(1000);
+/// A view that is still loading.
+const LOADING: &str = ".cluster :is(.inside-download, [data-busy=true], [aria-busy=true])";
 
 #[derive(Clone)]
-struct Slide {
-    step_index: usize,
+struct Sheet {
+    sentence: String,
     /// The source of the image.
     picture: AttrValue,
+    foot: [String; 2],
 }
 
-/// Plays the lesson, until it ends or the dialog closes.
+/// Shows one slide after the other, until the last one or until the dialog closes.
 struct Recorder {
     page: ActivityHandle,
-    /// As the learner had it.
-    before: PageState,
+    /// The slide that was shown before.
+    before: Option<SlidePlace>,
     is_stopped: Cell<bool>,
 }
 
 impl Recorder {
     fn start(page: ActivityHandle) -> Recorder {
-        let before = page.state().page.clone();
+        let before = page.state().slides().map(|it| it.place());
         call_boot("usePaperColours", &true.into(), drop);
-        page.send(PageEvent::Present(true));
-        page.send(Event::Show(Pane::Cluster));
         Recorder { page, before, is_stopped: Cell::new(false) }
     }
 
-    /// Returns to the learner's step and cluster.
     fn stop(&self) {
-        let Recorder { page, before, .. } = self;
         if !self.is_stopped.replace(true) {
             call_boot("usePaperColours", &false.into(), drop);
-            page.send(LessonEvent::EndSolution);
-
-            page.send(PageEvent::Present(before.is_presenting));
-            page.send(PageEvent::View(before.chosen_view));
-            page.send(Event::Tab(before.tab));
-            page.send(Event::Show(before.pane));
+            self.before.into_iter().for_each(|it| self.page.send(SlidesEvent::GoTo(it)));
         }
-    }
-
-    /// Starts the first step, as soon as the learner's own set-up, solution or seek has ended.
-    async fn begin(&self) -> Result<(), String> {
-        let is_aside = || self.page.state().is_showing_solution();
-        loop {
-            if let Phase::Failed(reason) = &self.run().phase {
-                return Err(reason.clone());
-            }
-            self.page.send(LessonEvent::Preview);
-            if is_aside() {
-                return Ok(());
-            }
-            self.wait(POLL).await?;
-        }
-    }
-
-    fn run(&self) -> Run {
-        self.page.state().lesson().map(|it| it.active_run().clone()).unwrap_or_default()
     }
 
     /// Fails, without a reason, if the recorder has stopped meanwhile.
     async fn wait(&self, duration: Duration) -> Result<(), String> {
         sleep(duration).await;
-        if self.is_stopped.get() { Err(String::new()) } else { Ok(()) }
+        let fatal = self.page.state().session.fatal.clone();
+        if self.is_stopped.get() {
+            Err(String::new())
+        } else {
+            fatal.map_or(Ok(()), |it| Err(it.to_string()))
+        }
     }
 
     /// Waits until the slide is at rest, and takes its picture.
-    async fn capture(&self) -> Result<Slide, String> {
-        let page = &self.page;
-        let mut goal_polls = 0;
-        let step_index = loop {
-            self.wait(POLL).await?;
-            let run = self.run();
-            goal_polls += u32::from(run.phase == Phase::Open && run.has_played());
-            match run.phase {
-                Phase::Failed(reason) => return Err(reason),
-                _ if goal_polls > GOAL_POLLS_MAX => {
-                    return Err(fill("Its solution does not meet its goals.", &[]));
-                }
-                _ if next_presenter_action(&page.state()) == NextAction::Wait => {}
-                _ => break run.step_index,
-            }
+    async fn capture(&self) -> Result<Sheet, String> {
+        let has_arrived = || {
+            let state = self.page.state();
+            state.slides().is_some_and(|it| it.has_arrived(&state))
+                && element_by_selector(LOADING).is_none()
         };
+        while self.wait(POLL).await.map(|()| !has_arrived())? {}
+        let has_picture =
+            self.page.state().slide().is_some_and(|it| it.has_picture || it.has_figure);
+        self.wait(if has_picture { SETTLE } else { POLL }).await?;
 
-        self.wait(SETTLE).await?;
         let captured = Rc::new(RefCell::new(None));
         fetch(
             "capturePicture",
@@ -119,98 +89,107 @@ impl Recorder {
         loop {
             self.wait(POLL).await?;
             if let Some(result) = captured.take() {
-                return Ok(Slide {
-                    step_index,
+                let slides = self.page.state().slides().cloned().ok_or_else(String::new)?;
+                return Ok(Sheet {
+                    sentence: slides.sentence(),
                     picture: result?.as_string().unwrap_or_default().into(),
+                    foot: [slides.part_title(), format_position(&slides)],
                 });
             }
         }
     }
 
-    /// Presses Next as a presenter would, up to the last slide of the last step.
-    async fn record(&self, step_count: usize, mut add: impl FnMut(Slide)) -> Result<(), String> {
-        self.begin().await?;
-        loop {
-            let slide = self.capture().await?;
-            let is_last = slide.step_index + 1 >= step_count;
-            add(slide);
-            if is_last && next_presenter_action(&self.page.state()) == NextAction::Step {
-                return Ok(());
-            }
-            advance_presentation(&self.page);
+    async fn record(&self, mut add: impl FnMut(Sheet)) -> Result<(), String> {
+        let mut next = Some(SlidePlace::default());
+        while let Some(place) = next {
+            self.page.send(SlidesEvent::GoTo(place));
+            add(self.capture().await?);
+            next = self
+                .page
+                .state()
+                .slides()
+                .and_then(|it| it.deck.as_ref()?.neighbour(it.place(), 1));
         }
+        Ok(())
     }
 }
 
 pub(super) fn render(page: ActivityHandle) -> Html {
-    html! { <Slides {page} /> }
+    html! { <Sheets {page} /> }
+}
+
+fn close(page: &ActivityHandle) {
+    let ends_presentation = page.state().page.dialog == Dialog::Slides { ends_presentation: true };
+    page.send(PageEvent::Open(Dialog::None));
+    if ends_presentation {
+        set_presenting(page, false);
+    }
 }
 
 #[component]
-fn Slides(Props { page }: &Props) -> Html {
-    let lesson = use_memo((), |()| page.state().lesson().and_then(|it| it.lesson.clone()));
-    let lesson = (*lesson).clone().unwrap_or_default();
-    let count = lesson.steps.len();
-    let slides = use_state(Vec::<Slide>::new);
+fn Sheets(Props { page }: &Props) -> Html {
+    let sheets = use_state(Vec::<Sheet>::new);
     let outcome = use_state(|| None::<Result<(), String>>);
-    let own = (page.clone(), slides.setter(), outcome.setter());
-    use_watch((), own, move |(), (page, slides, outcome)| {
-        let recorder = Rc::new(Recorder::start(page));
-        let running = Rc::clone(&recorder);
-        spawn_local(async move {
-            let mut recorded = Vec::new();
-            let add = |slide| {
-                recorded.push(slide);
-                slides.set(recorded.clone());
-            };
-            outcome.set(Some(running.record(count, add).await));
-            running.stop();
-        });
-        move || recorder.stop()
-    });
+    use_watch(
+        (),
+        (page.clone(), sheets.setter(), outcome.setter()),
+        move |(), (page, sheets, outcome)| {
+            let recorder = Rc::new(Recorder::start(page));
+            let running = Rc::clone(&recorder);
+            spawn_local(async move {
+                let mut recorded = Vec::new();
+                let add = |sheet| {
+                    recorded.push(sheet);
+                    sheets.set(recorded.clone());
+                };
+                outcome.set(Some(running.record(add).await));
+                running.stop();
+            });
+            move || recorder.stop()
+        },
+    );
 
-    let reached = slides.last().map_or(0, |it| it.step_index);
-    let place = format_step_position(&lesson, reached);
+    let slides = page.state().slides().cloned();
+    let steps = Vec::from_iter(
+        slides.iter().flat_map(|it| &it.deck).flat_map(|it| it.steps()).map(|it| it.0),
+    );
     let is_done = *outcome == Some(Ok(()));
+    let reached = steps
+        .iter()
+        .filter(|step| is_done || slides.as_ref().is_some_and(|it| **step < it.place()))
+        .count();
+    let number = sheets.len() + 1;
     let status = match &*outcome {
-        Some(Err(reason)) => fill("{0} could not be played. {1}", &[&place, reason]),
+        Some(Err(reason)) => fill("Slide {0} could not be shown. {1}", &[&number, reason]),
         Some(Ok(())) => fill("The slides are ready. To get a file, print them as a PDF.", &[]),
-        None => fill("Playing the lesson to take its pictures: {0}", &[&place]),
+        None => fill("Taking the picture of slide {0}\u{2026}", &[&number]),
     };
-    let sheet = |(at, slide)| render_slide(&lesson, at, slide);
     html! {
         <div class="slides">
             <Modal
                 class="slides-dialog"
-                on_close={page.close_dialog_callback()}
+                on_close={Callback::from(capture!([page], move |()| close(&page)))}
                 open=true
                 title={say("Print slides")}
             >
                 <p class={matches!(*outcome, Some(Err(_))).then_some("bad")} role="status" data-testid="slides-status">
                     { status }
                 </p>
-                <progress
-                    max={count.to_string()}
-                    value={(reached + usize::from(is_done)).to_string()}
-                    aria-hidden="true"
-                />
+                <progress max={steps.len().max(1).to_string()} value={reached.to_string()} aria-hidden="true" />
                 { button("slides-print", say("Print")).class("primary").disabled(!is_done)
                     .on_click(|_| print_page()) }
             </Modal>
-            <div class="slide-pages" aria-hidden="true">{ for slides.iter().enumerate().map(sheet) }</div>
+            <div class="slide-pages" aria-hidden="true">{ for sheets.iter().map(render_sheet) }</div>
         </div>
     }
 }
 
-fn render_slide(lesson: &Lesson, at: usize, slide: &Slide) -> Html {
+fn render_sheet(Sheet { sentence, picture, foot: [title, place] }: &Sheet) -> Html {
     html! {
-        <section key={at} class="slide" lang={lesson.language.clone()} data-testid="slide">
-            <h2 class="unseen">{ &lesson.steps[slide.step_index].title }</h2>
-            <img src={slide.picture.clone()} alt="" />
-            <p class="slide-place">
-                <span>{ &lesson.title }</span>
-                <span>{ format_step_position(lesson, slide.step_index) }</span>
-            </p>
+        <section class="slide" data-testid="slide">
+            <h2 class="unseen">{ sentence }</h2>
+            <img src={picture.clone()} alt="" />
+            <p class="slide-place"><span>{ title }</span><span>{ place }</span></p>
         </section>
     }
 }

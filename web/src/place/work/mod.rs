@@ -14,7 +14,7 @@ use crate::activity::workbench::page::{Dialog, PageState};
 use crate::browser::dom::object;
 use crate::browser::language::{current_code, fill, fill_plural, say, translate};
 use crate::browser::storage::Stores;
-use crate::place::demonstration::{drafts, open_editor};
+use crate::place::demonstration::{Opening, drafts, open_editor};
 use crate::place::library::view::LearnerProps;
 use crate::place::library::view::cards::scene_text;
 use crate::session::params::{Params, WHITEBOARD};
@@ -199,7 +199,7 @@ fn open(page: &ActivityHandle, item: &Item) {
         Kind::Session(_) => page.send(PageRequest::OpenStored(key.clone())),
         Kind::Exam(attempt) => page.send(LearnerEvent::OpenAttempt(Rc::clone(attempt))),
         Kind::DrillSet(set) => page.send(LearnerEvent::BeginSet(set.clone())),
-        Kind::Demonstration => open_editor(page, Some(key)),
+        Kind::Demonstration => open_editor(page, Opening::Stored(key.into())),
         Kind::AssignForm => page.send(PageRequest::OpenSection(Section::Assignments)),
         Kind::ClassResults => page.send(PageRequest::OpenSection(Section::Results)),
         Kind::Progress | Kind::History => page.send(PageRequest::OpenSection(Section::Lessons)),
@@ -275,7 +275,7 @@ fn describe_session(params: &Params, library: &Library) -> (AttrValue, String) {
                 catalogue.and_then(|it| it.puzzle(&id)?.text(&language)).map(|it| it.title.clone());
             (say("Puzzle"), id, title)
         }
-        Link::Playground | Link::Story(_) => {
+        Link::Playground | Link::Slides(_) => {
             let name = params.scene.as_ref().map(|it| it.name.clone());
             let scene = library
                 .index()

@@ -11,6 +11,7 @@ pub(crate) mod view;
 
 use super::View;
 use crate::browser::language::current_language;
+use crate::session::handle::SessionHandle;
 use draw::registry::causes::{Command, WriteGroup, group_writes};
 use draw::registry::closeup::closeups;
 use draw::registry::explorer::{Action, Explorer, Node};
@@ -45,6 +46,24 @@ pub(crate) enum SelectedValue {
 /// the store.
 pub(crate) fn newest_revision(frame: &Frame) -> Option<i64> {
     frame.members.iter().filter(|it| it.status == Status::Running).map(|it| it.revision).max()
+}
+
+/// The sentences with which the squares would follow a cause that began at `since_us` or later.
+pub(crate) async fn follow_writes(
+    session: &SessionHandle,
+    since_us: Micros,
+) -> Option<Vec<draw::Caption>> {
+    let mut registry = Registry::default();
+    registry.set_view(View::Registry);
+    registry.set_commands(&session.state().commands);
+    registry.tick(newest_revision(&session.state().frame), f64::MAX);
+    loop {
+        let call = session.connection().next_call_id();
+        let Some(query) = registry.next_query(call) else { break };
+        registry.receive(&session.exchange(call, &query).await?, 0.0);
+    }
+    let chain = registry.follow.chain().filter(|it| it.start_us >= since_us);
+    Some(chain.iter().flat_map(|it| &it.steps).map(|it| it.caption.clone()).collect())
 }
 
 #[derive(Debug, Default)]

@@ -1,8 +1,8 @@
-//! Writes a draft as the files of a lesson. The teacher's text stays text in both of them.
+//! Writes a part as the files of a lesson. The teacher's text stays text in both of them.
 
 use std::fmt::Write;
 
-use super::{Command, Draft, Question, Step};
+use super::{Command, Part, Question, Step};
 use crate::lesson_link::File;
 
 /// How long the cluster runs on after the last command.
@@ -12,14 +12,14 @@ const PATTERN_CHARS_MAX: usize = 80;
 
 /// The texts that every lesson has, in the teacher's language.
 pub struct Words {
-    /// The title of a draft that has none.
+    /// The title of a part that has none.
     pub title: String,
     pub goal: String,
     /// Follows `Not yet:`.
     pub not_yet: String,
 }
 
-/// Why a draft is not a lesson yet. The number is the index of a step.
+/// Why a part is not a lesson yet. The number is the index of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Problem {
     NoSteps,
@@ -28,7 +28,7 @@ pub enum Problem {
     NoRightOption(usize),
 }
 
-impl Draft {
+impl Part {
     /// The lesson's id. It changes with the content, so a result never refers to another version.
     pub fn id(&self) -> String {
         let title = self.title.to_ascii_lowercase();
@@ -44,10 +44,10 @@ impl Draft {
 
     /// The same lesson for learners. It has the same id.
     #[must_use]
-    pub fn without_notes(&self) -> Draft {
-        let mut draft = self.clone();
-        draft.steps.iter_mut().for_each(|step| step.notes.clear());
-        draft
+    pub fn without_notes(&self) -> Part {
+        let mut part = self.clone();
+        part.steps.iter_mut().for_each(|step| step.notes.clear());
+        part
     }
 
     pub fn step_id(at: usize) -> String {
@@ -55,7 +55,10 @@ impl Draft {
     }
 
     pub fn minutes(&self) -> u8 {
-        self.steps.len().clamp(1, 120) as u8
+        match self.planned_minutes {
+            0 => self.steps.len().clamp(1, 120) as u8,
+            minutes => minutes,
+        }
     }
 
     pub fn problem(&self) -> Option<Problem> {
@@ -75,7 +78,7 @@ impl Draft {
     /// `ID/lesson.toml` and `ID/en.md`.
     ///
     /// # Errors
-    /// The draft is incomplete.
+    /// The part is incomplete.
     pub fn to_files(&self, words: &Words) -> Result<Vec<File>, Problem> {
         self.problem().map_or(Ok(()), Err)?;
         let id = self.id();
@@ -86,7 +89,7 @@ impl Draft {
     }
 
     /// The time of each command, and the end. No command begins before the previous one has ended.
-    fn schedule(&self) -> Vec<u64> {
+    pub fn schedule(&self) -> Vec<u64> {
         let mut times = Vec::new();
         let mut free_ms = 0;
         for command in self.steps.iter().flat_map(|step| &step.commands) {
@@ -112,6 +115,9 @@ impl Draft {
             if options.quota_backend_bytes != 0 {
                 _ = writeln!(out, "quota_backend_bytes = {}", options.quota_backend_bytes);
             }
+            if !self.start.is_empty() {
+                _ = writeln!(out, "start = \"{}\"", escape_toml(&self.start));
+            }
         } else {
             _ = writeln!(out, "scene = \"{}\"", escape_toml(&self.scene));
         }
@@ -119,12 +125,11 @@ impl Draft {
         let times = self.schedule();
         let mut next = 0;
         for (at, step) in self.steps.iter().enumerate() {
-            let id = Draft::step_id(at);
+            let id = Part::step_id(at);
             let view = step.view.as_str();
             _ = writeln!(out, "\n[[step]]\nid = \"{id}\"\npicture = [\"{view}\"]");
-            if step.shows_why {
-                let is_fault = step.commands.last().is_some_and(|it| it.text.starts_with("lab "));
-                _ = writeln!(out, "why = \"{}\"", if is_fault { "leader" } else { "command" });
+            if let Some(question) = step.why() {
+                _ = writeln!(out, "why = \"{question}\"");
             }
 
             _ = writeln!(out, "solution = \"\"\"\nlab run {}ms", times[next]);
@@ -132,11 +137,11 @@ impl Draft {
                 next += 1;
                 _ = writeln!(out, "{}\nlab run {}ms", escape_toml(&command.text), times[next]);
             }
-            let check = Vec::from_iter(step.shown_commands().map(Command::check)).join(" && ");
+
             _ = writeln!(
                 out,
                 "\"\"\"\n\n[[step.goal]]\nname = \"run\"\ncheck = \"{}\"",
-                escape_toml(&check)
+                escape_toml(&step.check())
             );
         }
         out
@@ -153,7 +158,7 @@ impl Draft {
             _ = writeln!(
                 out,
                 "\n## step {}: {title}\n\n{fence}sh\n{commands}\n{fence}",
-                Draft::step_id(at)
+                Part::step_id(at)
             );
 
             if let Some(question) = &step.question {
@@ -176,6 +181,19 @@ impl Draft {
             }
         }
         out
+    }
+}
+
+impl Step {
+    /// Holds once its commands have run as they did.
+    pub fn check(&self) -> String {
+        Vec::from_iter(self.shown_commands().map(Command::check)).join(" && ")
+    }
+
+    /// The value of a lesson's `why`.
+    pub fn why(&self) -> Option<&'static str> {
+        let is_fault = self.commands.last().is_some_and(|it| it.text.starts_with("lab "));
+        self.shows_why.then_some(if is_fault { "leader" } else { "command" })
     }
 }
 

@@ -1,38 +1,38 @@
-//! Reads a draft back from the files that [`Draft::to_files`] has written.
+//! Reads a part back from the files that [`Part::to_files`] has written.
 //!
 //! This is no reader of lessons. The result is written again and compared, so files that were edited
-//! beyond what a draft can hold are refused, and nothing in them is lost silently.
+//! beyond what a part can hold are refused, and nothing in them is lost silently.
 
 use super::files::ENDING_MS;
-use super::{Command, Draft, Question, Step, View, Words, is_hidden};
+use super::{Command, Part, Question, Step, View, Words, is_hidden};
 use crate::lesson_link::File;
 
-impl Draft {
-    /// The draft follows no session, and all its titles and views count as the teacher's own.
-    pub fn from_files(files: &[File]) -> Option<Draft> {
+impl Part {
+    /// The part follows no session, and all its titles and views count as the teacher's own.
+    pub fn from_files(files: &[File]) -> Option<Part> {
         let text = |name: &str| {
             let (_, bytes) = files.iter().find(|(path, _)| path.ends_with(name))?;
             Some(std::str::from_utf8(bytes).ok()?.replace("\r\n", "\n"))
         };
         let [manifest, markdown] = [text("lesson.toml")?, text("en.md")?];
 
-        let mut draft = read_manifest(&manifest)?;
+        let mut part = read_manifest(&manifest)?;
         let mut rest = markdown.as_str();
-        draft.title = unescape_line(take_line(&mut rest, "# ")?);
+        part.title = unescape_line(take_line(&mut rest, "# ")?);
         let mut words = Words { title: String::new(), goal: String::new(), not_yet: String::new() };
-        for step in &mut draft.steps {
+        for step in &mut part.steps {
             read_texts(&mut rest, step, &mut words)?;
         }
 
         // Only the id tells the default title from one that the teacher has typed.
-        let untitled = Draft { title: String::new(), ..draft.clone() };
+        let untitled = Part { title: String::new(), ..part.clone() };
         if files.iter().any(|(path, _)| path.starts_with(&untitled.id())) {
-            words.title = std::mem::take(&mut draft.title);
+            words.title = std::mem::take(&mut part.title);
         }
 
-        let written = draft.to_files(&words).ok()?;
+        let written = part.to_files(&words).ok()?;
         let contents = written.iter().map(|(_, bytes)| &bytes[..]);
-        contents.eq([manifest.as_bytes(), markdown.as_bytes()]).then_some(draft)
+        contents.eq([manifest.as_bytes(), markdown.as_bytes()]).then_some(part)
     }
 }
 
@@ -43,21 +43,22 @@ fn take_line<'t>(text: &mut &'t str, prefix: &str) -> Option<&'t str> {
     Some(line)
 }
 
-fn read_manifest(mut text: &str) -> Option<Draft> {
+fn read_manifest(mut text: &str) -> Option<Part> {
     let text = &mut text;
-    let mut draft = Draft::default();
-    take_line(text, "minutes = ")?;
+    let mut part = Part::default();
+    let minutes = take_line(text, "minutes = ")?.parse().ok()?;
     take_line(text, "audience = ")?;
     if let Some(scene) = take_string(text, "scene = ") {
-        draft.scene = scene;
+        part.scene = scene;
     } else {
-        let options = &mut draft.options;
+        let options = &mut part.options;
         options.profile = take_string(text, "profile = ")?;
         options.members = take_line(text, "members = ")?.parse().ok()?;
         options.seed = take_line(text, "seed = ")?.parse().ok()?;
         options.v2 = take_line(text, "v2 = ").is_some();
         let quota = take_line(text, "quota_backend_bytes = ");
         options.quota_backend_bytes = quota.unwrap_or("0").parse().ok()?;
+        part.start = take_string(text, "start = ").unwrap_or_default();
     }
 
     while take_line(text, "[[step]]").is_some() {
@@ -72,12 +73,15 @@ fn read_manifest(mut text: &str) -> Option<Draft> {
         take_line(text, "name = ")?;
         read_check(&take_string(text, "check = ")?, &mut commands)?;
         let own = Step { has_own_title: true, has_own_view: true, ..Step::default() };
-        draft.steps.push(Step { view, shows_why, commands, ..own });
+        part.steps.push(Step { view, shows_why, commands, ..own });
     }
 
-    let last = draft.steps.last_mut()?.commands.last_mut()?;
+    if minutes != part.minutes() {
+        part.planned_minutes = minutes;
+    }
+    let last = part.steps.last_mut()?.commands.last_mut()?;
     last.busy_ms = last.busy_ms.checked_sub(ENDING_MS)?;
-    Some(draft)
+    Some(part)
 }
 
 /// Each command keeps the terminal busy until the next time in the solution.

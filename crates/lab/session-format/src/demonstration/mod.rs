@@ -1,8 +1,8 @@
-//! A demonstration that a teacher makes by doing it: a session's commands as steps, with texts.
+//! A teacher's own demonstration or class.
 //!
-//! A [`Draft`] follows a session, is kept in the browser as [text](Draft::to_text), and becomes the
-//! [files](Draft::to_files) of an ordinary lesson. Each command keeps its virtual time, so names,
-//! ids and elections come out as they did when it was recorded.
+//! A [`Draft`] has parts, and is kept in the browser as [text](Draft::to_text). A [`Part`] changes a
+//! built-in one, or follows a session. Each recorded command keeps its virtual time, so names, ids and
+//! elections come out as they did. One such recording is also the [files](Part::to_files) of a lesson.
 
 mod files;
 mod from_files;
@@ -11,18 +11,34 @@ mod stored;
 #[cfg(test)]
 mod tests;
 
+use std::rc::Rc;
+
 use primitives::Micros;
 use session_input::SessionOptions;
 
 pub use files::{Problem, Words};
+pub use stored::{FILE_BYTES_MAX, LINK_PREFIX};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Draft {
     pub title: String,
+    pub parts: Vec<Part>,
+}
+
+/// Steps that play on one cluster.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Part {
+    pub title: String,
+    /// A lesson's id, or `PRESENTATION/PART`. That supplies the cluster, and the steps if there are none.
+    pub built_in: String,
+    /// 0 until the teacher has chosen them.
+    pub planned_minutes: u8,
     /// The name of the scene, which replaces the options. Empty for a plain cluster.
     pub scene: String,
     /// Without machines and Kubernetes, which only a scene can have.
     pub options: SessionOptions,
+    /// The script that applies a plain cluster's other settings.
+    pub start: String,
     /// The index and the time of the last input that became a command, even if that was deleted.
     pub last_input: Option<(u32, Micros)>,
     pub steps: Vec<Step>,
@@ -36,7 +52,6 @@ pub struct Step {
     /// The teacher has chosen these, so they no longer follow the stage.
     pub has_own_title: bool,
     pub has_own_view: bool,
-    /// At least one.
     pub commands: Vec<Command>,
     pub question: Option<Question>,
     /// Shown to the class after the step.
@@ -44,6 +59,60 @@ pub struct Step {
     /// The step offers the lab's own explanation.
     pub shows_why: bool,
     pub notes: String,
+    /// The id of the built-in step that supplies whatever the teacher has not changed.
+    pub base: String,
+    pub changed: Vec<Field>,
+    /// Shown on its slide.
+    pub text: String,
+    /// The query of an exercise's link, with its `?`.
+    pub link: String,
+    /// A position of the whiteboard.
+    pub logs: String,
+    /// A `data:` URL. It is empty if a link has left the image out.
+    pub image: Option<Rc<str>>,
+    /// The teacher's own versions of the lab's sentences, by the name of their slide.
+    pub sentences: Vec<(String, String)>,
+    /// The line of output to mark.
+    pub mark: String,
+    pub hides_replay: bool,
+    /// The teacher has accepted another outcome than the original one.
+    pub is_accepted: bool,
+}
+
+/// What a teacher can replace in a built-in step, even with nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Field {
+    Text,
+    Question,
+    Explanation,
+    Notes,
+    Commands,
+    Link,
+    Logs,
+}
+
+impl Field {
+    const ALL: [Field; 7] = [
+        Field::Text,
+        Field::Question,
+        Field::Explanation,
+        Field::Notes,
+        Field::Commands,
+        Field::Link,
+        Field::Logs,
+    ];
+
+    fn as_str(self) -> &'static str {
+        match self {
+            Field::Text => "text",
+            Field::Question => "question",
+            Field::Explanation => "explanation",
+            Field::Notes => "notes",
+            Field::Commands => "commands",
+            Field::Link => "link",
+            Field::Logs => "logs",
+        }
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -51,13 +120,15 @@ pub struct Command {
     /// The index of its input in the session.
     pub input: u32,
     pub start_ms: u64,
-    /// How long the terminal is busy with it.
+    /// How long the terminal is busy with it. 0 if it was not recorded: it then has no time of its own.
     pub busy_ms: u64,
     pub text: String,
     /// A check that also holds if a learner clicks in place of typing. May be empty.
     pub effect: String,
     /// It succeeded when it was recorded, so a learner's failure does not count.
     pub must_succeed: bool,
+    /// The checksum of what it printed then.
+    pub output_hash: Option<u16>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -143,7 +214,43 @@ pub fn is_hidden(command: &str) -> bool {
     command.starts_with("lab reseed ")
 }
 
+impl Draft {
+    /// The draft of one recording.
+    pub fn of_recording(mut part: Part) -> Draft {
+        Draft { title: std::mem::take(&mut part.title), parts: vec![part] }
+    }
+
+    pub fn steps(&self) -> impl Iterator<Item = &Step> {
+        self.parts.iter().flat_map(|it| &it.steps)
+    }
+
+    /// Its one recording under the draft's title, if a lesson can hold all of the draft.
+    pub fn to_lesson(&self) -> Option<Part> {
+        let [part] = &self.parts[..] else { return None };
+        let is_plain = |step: &Step| {
+            let texts = [&step.base, &step.text, &step.link, &step.logs, &step.mark];
+            step.is_recorded()
+                && texts.iter().all(|it| it.is_empty())
+                && step.image.is_none()
+                && step.sentences.is_empty()
+                && !step.hides_replay
+        };
+        let is_lesson = part.built_in.is_empty() && part.steps.iter().all(is_plain);
+        Some(Part { title: self.title.clone(), ..part.clone() })
+            .filter(|it| is_lesson && it.problem().is_none())
+    }
+}
+
 impl Step {
+    /// Whether it has commands, and each has its time.
+    pub fn is_recorded(&self) -> bool {
+        !self.commands.is_empty() && self.commands.iter().all(|it| it.busy_ms > 0)
+    }
+
+    pub fn has_own(&self, field: Field) -> bool {
+        self.base.is_empty() || self.changed.contains(&field)
+    }
+
     /// The commands that the class sees.
     pub fn shown_commands(&self) -> impl Iterator<Item = &Command> {
         self.commands.iter().filter(|it| !is_hidden(&it.text))
@@ -173,7 +280,7 @@ impl Command {
     }
 }
 
-impl Draft {
+impl Part {
     /// Joins a step with the one before it. No text of the teacher's is lost, so two steps that both
     /// have a question stay apart.
     pub fn merge_with_previous(&mut self, at: usize) {
@@ -204,6 +311,11 @@ impl Draft {
 
     pub fn can_merge(&self, at: usize) -> bool {
         let pair = self.steps.get(at.wrapping_sub(1)).zip(self.steps.get(at));
-        pair.is_some_and(|(first, second)| first.question.is_none() || second.question.is_none())
+        let is_own = |it: &Step| it.is_recorded() && it.text.is_empty() && it.image.is_none();
+        pair.is_some_and(|(first, second)| {
+            is_own(first)
+                && is_own(second)
+                && (first.question.is_none() || second.question.is_none())
+        })
     }
 }

@@ -1,35 +1,35 @@
-//! Turns a session's inputs into a draft's steps, as they are entered.
+//! Turns a session's inputs into a part's steps, as they are entered.
 
 use std::collections::BTreeSet;
 
 use session_input::{Action, ProcessAction, SessionLog, SessionOptions, parse_lab_words};
 
-use super::{Command, Draft, Step, is_hidden};
+use super::{Command, Part, Step, is_hidden};
 use crate::script::{Entry, demonstration_entries};
 
 /// The time that the terminal gets beyond what a command took, and if its form has changed.
 const SLACK_MS: u64 = 20;
 const REWRITTEN_SLACK_MS: u64 = 500;
 
-impl Draft {
-    /// A draft without steps, for a session with these options.
-    pub fn new(scene: &str, options: &SessionOptions) -> Draft {
+impl Part {
+    /// A part without steps, for a session with these options.
+    pub fn new(scene: &str, options: &SessionOptions) -> Part {
         let options = SessionOptions { machines: Vec::new(), kubernetes: false, ..options.clone() };
-        Draft { scene: scene.into(), options, ..Draft::default() }
+        Part { scene: scene.into(), options, ..Part::default() }
     }
 
-    /// Whether the session is the one that this draft was recorded from, or a continuation of it.
+    /// Whether the session is the one that this part was recorded from, or a continuation of it.
     pub fn follows(&self, scene: &str, log: &SessionLog) -> bool {
         let has_input = |(index, time_us)| {
             log.inputs.get(index as usize).is_some_and(|input| input.time_us == time_us)
         };
         self.scene == scene
-            && self.options == Draft::new(scene, &log.options).options
+            && self.options == Part::new(scene, &log.options).options
             && self.last_input.is_none_or(has_input)
     }
 
-    /// Adds a step for each new command, and updates those that have ended since. The draft must
-    /// [follow](Draft::follows) the session.
+    /// Adds a step for each new command, and updates those that have ended since. The part must
+    /// [follow](Part::follows) the session.
     pub fn record(&mut self, log: &SessionLog) {
         let mut cuts = BTreeSet::new();
         let mut hidden = Vec::new();
@@ -40,7 +40,9 @@ impl Draft {
                 break;
             }
             let action = parse_action(&entry.text);
-            let command = to_command(&entry, action.as_ref(), &mut cuts);
+            let mut command = to_command(&entry, action.as_ref(), &mut cuts);
+            let result = log.results.get(&entry.input).filter(|_| entry.is_verbatim);
+            command.output_hash = result.filter(|_| !entry.is_background).map(|it| it.output_hash);
             if command.first_line().is_empty() || action.is_some_and(|it| it.is_about_time()) {
                 continue;
             }
@@ -48,7 +50,7 @@ impl Draft {
             if self.last_input.is_some_and(|(last, _)| entry.input <= last) {
                 let mut known = self.steps.iter_mut().flat_map(|step| &mut step.commands);
                 known
-                    .find(|it| it.input == entry.input)
+                    .find(|it| it.input == entry.input && it.busy_ms > 0)
                     .into_iter()
                     .for_each(|it| *it = command.clone());
             } else if is_hidden(&command.text) {
@@ -89,6 +91,7 @@ fn to_command(
             && entry.is_verbatim
             && !entry.is_background
             && !entry.text.contains('\n'),
+        output_hash: None,
     }
 }
 

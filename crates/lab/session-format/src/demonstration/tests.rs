@@ -38,13 +38,13 @@ fn log(inputs: Vec<(u64, SessionInput, Option<u64>)>) -> SessionLog {
     log
 }
 
-fn record(log: &SessionLog) -> Draft {
-    let mut draft = Draft::new("", &log.options);
+fn record(log: &SessionLog) -> Part {
+    let mut draft = Part::new("", &log.options);
     draft.record(log);
     draft
 }
 
-fn commands(draft: &Draft) -> Vec<String> {
+fn commands(draft: &Part) -> Vec<String> {
     let join = |step: &Step| Vec::from_iter(step.commands.iter().map(|it| &*it.text)).join("\n");
     draft.steps.iter().map(join).collect()
 }
@@ -87,7 +87,7 @@ fn following_a_session_gives_the_same_steps_as_reading_it_at_its_end() {
         (9, SessionInput::Interrupt { host: "client:1".into() }, None),
         (11, line("client", "etcdctl get a"), Some(11)),
     ]);
-    let mut draft = Draft::new("", &log.options);
+    let mut draft = Part::new("", &log.options);
     for time_us in (0..=24).map(|half| half * 500_000) {
         let so_far = log.until(log.moment_at(time_us));
         assert!(draft.follows("", &so_far));
@@ -153,7 +153,7 @@ fn only_a_command_that_succeeded_has_to_succeed_again() {
 
 #[test]
 fn the_lesson_for_learners_has_the_same_id_and_no_notes() {
-    let draft = Draft::parse(DRAFT_1).expect("version 1");
+    let draft = first_version();
     let lesson = compile(&draft.without_notes().to_files(&words()).expect("complete"));
     assert_eq!((lesson.id, lesson.steps[2].notes.len()), (draft.id(), 0));
 }
@@ -164,15 +164,21 @@ fn merging_loses_none_of_the_teachers_text() {
         title: text.into(),
         has_own_title: true,
         notes: text.into(),
+        commands: vec![Command { busy_ms: 1, ..Command::default() }],
         ..Step::default()
     };
-    let mut draft = Draft { steps: vec![step("a"), step("b"), step("c")], ..Draft::default() };
+    let mut draft = Part { steps: vec![step("a"), step("b"), step("c")], ..Part::default() };
     draft.steps[1].question = Some(Question::default());
     draft.steps[2].question = Some(Question::default());
     [0, 2, 3, 1].into_iter().for_each(|at| draft.merge_with_previous(at));
 
-    let merged =
-        Step { title: "a / b".into(), question: Some(Question::default()), ..step("a\nb") };
+    let commands = [step("a").commands, step("b").commands].concat();
+    let merged = Step {
+        title: "a / b".into(),
+        question: Some(Question::default()),
+        commands,
+        ..step("a\nb")
+    };
     assert_eq!((&draft.steps[0], draft.steps.len()), (&merged, 2));
 }
 
@@ -235,11 +241,18 @@ proptest! {
         let step = &mut draft.steps[0];
         (step.title, step.explanation, step.notes) = (texts[1].clone(), notes.clone(), notes.clone());
         step.question = Some(Question { text: texts[2].clone(), options: texts[3..].into(), answer: Some(1) });
-        prop_assert_eq!(Draft::parse(&draft.to_text()), Some(draft.clone()));
+        let mut whole = Draft::of_recording(draft.clone());
+        let [title, base, text, logs, mark] = [0, 1, 2, 3, 4].map(|at| texts[at].clone());
+        let sentences = vec![(notes.clone(), word.clone())];
+        let image = Some(format!("data:image/{word}").into());
+        let own = Step { base, text, logs, mark, sentences, image, changed: Field::ALL.into(), ..Step::default() };
+        whole.parts.push(Part { title, built_in: "c1".into(), steps: vec![own], ..Part::default() });
+        prop_assert_eq!(Draft::parse(&whole.to_text()), Some(whole.clone()));
+        prop_assert_eq!(Draft::from_zip(&whole.to_zip()), Some(whole));
 
         let files = draft.to_files(&words()).expect("complete");
         prop_assert_eq!(lesson_link::decode(&lesson_link::encode(&files).expect("small")), Ok(files.clone()));
-        let again = Draft::from_files(&files).map(|it| it.to_files(&words()));
+        let again = Part::from_files(&files).map(|it| it.to_files(&words()));
         prop_assert_eq!(again, Some(Ok(files.clone())));
 
         let lesson = compile(&files);
@@ -259,9 +272,13 @@ proptest! {
 const DRAFT_1: &str = include_str!("../../tests/data/demonstration-1.txt");
 const LINK_1: &str = include_str!("../../tests/data/lesson-link-1.txt");
 
+fn first_version() -> Part {
+    Draft::parse(DRAFT_1).and_then(|it| it.to_lesson()).expect("one recording")
+}
+
 #[test]
 fn a_draft_of_version_1_is_read_and_a_damaged_one_is_not() {
-    let draft = Draft::parse(DRAFT_1).expect("version 1");
+    let draft = first_version();
     assert_eq!(
         commands(&draft),
         ["etcdctl put colour red", "lab kill m2", "lab kill m3\netcdctl put colour blue"]
@@ -271,10 +288,11 @@ fn a_draft_of_version_1_is_read_and_a_damaged_one_is_not() {
         (View::Keys, "Let them vote\nby hand.")
     );
     assert_eq!(draft.steps[2].question.as_ref().and_then(|it| it.answer), Some(1));
-    assert_eq!(draft.to_text(), DRAFT_1);
+    let stored = Draft::parse(DRAFT_1);
+    assert_eq!(stored.as_ref().and_then(|it| Draft::parse(&it.to_text())), stored);
 
     for (old, new) in
-        [("tion 1", "tion 2"), ("option\tYes\tfalse\n", ""), ("keys", "moon"), ("5000", "x")]
+        [("tion 1", "tion 3"), ("option\tYes\tfalse\n", ""), ("keys", "moon"), ("5000", "x")]
     {
         assert_eq!(Draft::parse(&DRAFT_1.replacen(old, new, 1)), None, "{old}");
     }
@@ -301,12 +319,12 @@ fn a_link_of_version_1_is_read_whole_or_not_at_all() {
 
 #[test]
 fn the_files_of_version_1_become_a_draft_again_unless_they_hold_more_than_a_draft_can() {
-    let stored = Draft::parse(DRAFT_1).expect("a draft");
+    let stored = first_version();
     let mut files = stored.to_files(&words()).expect("complete");
-    let draft = Draft::from_files(&files).expect("its own files");
+    let draft = Part::from_files(&files).expect("its own files");
     assert_eq!((draft.id(), commands(&draft)), (stored.id(), commands(&stored)));
-    assert!(Draft::from_files(&lesson_link::decode(LINK_1.trim()).expect("a link")).is_some());
+    assert!(Part::from_files(&lesson_link::decode(LINK_1.trim()).expect("a link")).is_some());
 
     files[1].1.extend(b"\n### hint\n\nWritten by hand.\n");
-    assert_eq!(Draft::from_files(&files), None);
+    assert_eq!(Part::from_files(&files), None);
 }

@@ -50,7 +50,7 @@ fn has_item(sources: &Sources, course: &Course, kind: &str, id: &str) -> bool {
         "drill" => {
             sources.external_drills.contains(id) || course.drills.iter().any(|it| it.id == id)
         }
-        "story" => lesson_data::story::Place::parse(id).is_some(),
+        "story" => lesson_data::presentation::parse_story_link(id).is_some(),
         // A question of the whiteboard is all in its id.
         "puzzle" if id.starts_with("logs-") => true,
         _ => sources.has_text(&format!("{kind}s/{id}.toml")),

@@ -90,7 +90,7 @@ const PAGE_LAYERS: [&[&str]; 7] = [
 ];
 
 /// The directories of `web/src/activity/` that are activities. Its other modules are shared.
-const ACTIVITIES: [&str; 4] = ["drill", "lesson", "puzzle", "story"];
+const ACTIVITIES: [&str; 4] = ["drill", "lesson", "puzzle", "slides"];
 
 /// The methods of the page's state that return one activity's own.
 const ACTIVITY_ACCESSORS: [&str; 3] = [".lesson()", ".drill()", ".puzzle()"];
@@ -241,11 +241,11 @@ mod tests {
             ("activity/a.rs", "fn f() { crate::app::start() }", 1),
             ("activity/drill/a.rs", "use crate::activity::{drill::A, workbench::B};", 0),
             ("activity/drill/mod.rs", "use super::lesson::A;", 1),
-            ("activity/workbench/a.rs", "use crate::activity::story::A;", 1),
-            ("activity/event.rs", "use super::story::A;", 0),
+            ("activity/workbench/a.rs", "use crate::activity::slides::A;", 1),
+            ("activity/event.rs", "use super::slides::A;", 0),
             ("views/mod.rs", "use crate::views::keys;", 0),
             ("views/keys/a.rs", "use crate::{session::A, views::{keys::B, ViewContext}};", 0),
-            ("views/keys/mod.rs", "use super::history::A;", 1),
+            ("views/keys/mod.rs", "use super::hislides::A;", 1),
             ("views/keys/a.rs", "use crate::{activity::State, terminal::A};", 2),
             ("browser/a.rs", "use crate::widgets::A;", 1),
             ("stranger.rs", "", 1),

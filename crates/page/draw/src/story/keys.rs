@@ -14,7 +14,6 @@ use crate::registry::resources::ObjectKey;
 use crate::registry::squares::{Drawing, Emphasis, Mark, Squares};
 use crate::registry::value::desired_replicas;
 use crate::registry::writes::is_lease;
-use lesson_data::story::Scene;
 use primitives::{Language, plural};
 
 const WORKLOADS: [&str; 3] = ["deployments", "replicasets", "pods"];
@@ -28,15 +27,15 @@ pub struct KeyChanges<'a> {
 }
 
 impl<'a> KeyChanges<'a> {
-    /// Both lists are answers to [`lesson_data::story::key_query`].
-    pub fn new(scene: &Scene, before: &'a [PairView], now: &'a [PairView]) -> KeyChanges<'a> {
+    /// Both lists are answers to [`lesson_data::presentation::Subject::key_query`].
+    pub fn new(has_request: bool, before: &'a [PairView], now: &'a [PairView]) -> KeyChanges<'a> {
         // A key that is listed twice has its value the second time.
         let [before, now] = [before, now].map(|pairs| {
             let mut by_key = BTreeMap::new();
             by_key.extend(pairs.iter().map(|it| (it.key.as_slice(), it)));
             by_key
         });
-        KeyChanges { before, now, ignores_leases: scene.request(0).is_some() }
+        KeyChanges { before, now, ignores_leases: has_request }
     }
 
     /// The user's workloads, oldest first.

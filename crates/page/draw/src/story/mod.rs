@@ -1,4 +1,4 @@
-//! The pictures of the [stories](lesson_data::story).
+//! The pictures of the [stories](lesson_data::presentation).
 
 mod keys;
 mod picture;

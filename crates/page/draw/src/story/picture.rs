@@ -7,7 +7,7 @@ use crate::measure::Style;
 use crate::member::Appearance;
 use crate::ring::Slot;
 use crate::{Context, Drawing, Entity, Item, View, circle, group, path_item, text_item};
-use lesson_data::story::Subject;
+use lesson_data::presentation::Subject;
 use primitives::{Language, texts};
 use why::Facts;
 use world_view::{Frame, MemberView};

@@ -4,8 +4,6 @@
 //! [`Possibility`]. [`Answers`] come with the moves that prove them on real members.
 
 mod answers;
-mod classic_texts;
-mod classics;
 mod history;
 mod plans;
 mod practice;
@@ -15,7 +13,6 @@ mod violations;
 use session_input::manual::logs;
 
 pub use answers::Answers;
-pub use classics::Classic;
 pub use logs::{ENTRIES_MAX, HOLE, Log, Logs, TERM_MAX, name};
 pub use plans::{Plan, Possibility};
 pub use practice::{LEVELS, generate};

@@ -3,7 +3,6 @@
 use session_input::SessionOptions;
 
 use super::answers::Answers;
-use super::classics::Classic;
 use super::logs::{Logs, name};
 use super::plans::{Plan, Possibility};
 use crate::{Command, Offer, Puzzle};
@@ -34,8 +33,6 @@ pub enum Kind {
     Play(Option<Goal>),
     /// The whiteboard shows the lab's moves towards a goal, or else a history of the logs.
     Show(Option<Goal>),
-    /// Real members play a scene, which has its own logs.
-    Classic(Classic),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,7 +86,6 @@ impl Question {
     /// Such as `logs-elect-m2_1-1-2_1-1_1`.
     pub fn to_id(&self) -> String {
         let kind = match self.kind {
-            Kind::Classic(scene) => return scene.id(),
             Kind::Violation => "violation".into(),
             Kind::Winners => "winners".into(),
             Kind::Safe => "safe".into(),
@@ -106,9 +102,6 @@ impl Question {
 
     /// `None` for any other id, and for a question that the lab cannot pose about its logs.
     pub fn from_id(id: &str) -> Option<Question> {
-        if let Some(scene) = Classic::ALL.into_iter().find(|it| it.id() == id) {
-            return Some(Question { kind: Kind::Classic(scene), logs: scene.logs() });
-        }
         let (kind, code) = id.strip_prefix(ID_PREFIX)?.split_once('_')?;
         let word = |word| match word {
             "x" => "_",
@@ -140,11 +133,7 @@ impl Question {
                 Some(answers.plan(goal))
             }
             Kind::Play(None) => None,
-            Kind::Classic(scene) => Some(Plan {
-                start: scene.logs(),
-                moves: scene.moves(),
-                rules_off: scene.rules_off(),
-            }),
+
             Kind::Show(None) => match answers.possibility() {
                 Possibility::Possible(plan) => Some(plan),
                 Possibility::Impossible | Possibility::Unknown => None,
@@ -155,9 +144,7 @@ impl Question {
         let release = SessionOptions::with_profile("3.4");
         puzzle.options = SessionOptions { members: self.logs.0.len() as u32, ..release };
         puzzle.position.push(Command::Logs(plan.start).to_input());
-        if let Kind::Classic(scene) = self.kind {
-            puzzle.position.extend(scene.cut());
-        }
+
         (puzzle.rules_off, puzzle.solution) = (plan.rules_off, plan.moves);
         if let Kind::Puzzle(goal) = self.kind {
             let moves = match goal {

@@ -158,7 +158,7 @@ pub(super) fn render_steps(props: &Props) -> Html {
             let name = if it.is_inside { "walkthrough" } else { "explanation" };
             Some(list(player(props, it, name), it.steps.as_deref().unwrap_or_default()))
         }
-        (None, Some((steps, step))) if props.onward == Onward::Reveal && !props.is_presenting => {
+        (None, Some((steps, step))) if props.onward == Onward::Reveal => {
             let position = Position::among(steps, *step);
             let page = props.page.clone();
             let on_command = Callback::from(move |command| {
@@ -194,20 +194,12 @@ pub(super) fn render_watch_again(props: &Props, run: &Run) -> Html {
         say("Show why, step by step")
     };
     match learning.question(run) {
-        // A presentation has no buttons for a walkthrough.
-        Some(question) if props.is_presenting => {
-            button("lesson-why", say("Show why, step by step"))
-                .class("link-like show-why")
-                .on_click(page.callback(Request::Why(question)))
-        }
         Some(_) => button("lesson-why", label)
             .class("link-like show-why")
             .on_click(page.callback(LessonEvent::WatchAgain)),
-        None if !props.is_presenting && (has_replay || learning.follows(run)) => {
-            button("lesson-again", label)
-                .class("link-like show-why")
-                .on_click(page.callback(LessonEvent::WatchAgain))
-        }
+        None if has_replay || learning.follows(run) => button("lesson-again", label)
+            .class("link-like show-why")
+            .on_click(page.callback(LessonEvent::WatchAgain)),
         None => html! { <span hidden=true /> },
     }
 }

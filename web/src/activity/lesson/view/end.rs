@@ -3,8 +3,8 @@
 use super::Props;
 use super::prose::render_blocks;
 use super::question::QuestionView;
+use crate::activity::guide::player::is_timed;
 use crate::activity::learner::progress::StepOutcome;
-use crate::activity::lesson::slides::Slide;
 use crate::activity::lesson::update::LessonEvent;
 use crate::activity::lesson::{localised_card_text, timed};
 use crate::browser::language;
@@ -19,18 +19,11 @@ use yew::prelude::*;
 pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
     let lang = &AttrValue::from(lesson.language.clone());
     let learning = &props.learning;
-    // A slide has one question, its answer, or the summary.
-    let is_summary = learning.is_quiz_answered()
-        && (!props.is_presenting || lesson.quiz.is_empty() || learning.run.is_revealed);
-    let open = learning.answers.iter().take_while(|it| it.is_some()).count();
-    let shows_answer = learning.run.presentation.slide == Slide::Conclusion;
-    let shown = open.saturating_sub(usize::from(shows_answer || learning.is_quiz_answered()));
-    let is_hidden = |at| props.is_presenting && (is_summary || at != shown);
+    let is_summary = learning.is_quiz_answered();
     let question = |(at, question): (usize, &Question)| {
         let page = props.page.clone();
         let question_view = QuestionView {
             has_links: props.is_small,
-            is_on_slide: props.slide.is_some(),
             question,
             title: fill("Question {0} of {1}", &[&(at + 1), &lesson.quiz.len()]).into(),
             order: timed::option_order(question, lesson, "quiz", at),
@@ -44,18 +37,17 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
             testid: "quiz",
         };
         html! {
-            <div key={at} class="predict" hidden={is_hidden(at)}>
+            <div key={at} class="predict">
                 { question_view.render(&props.page, lang) }
             </div>
         }
     };
-    let has_questions = (0..lesson.quiz.len()).any(|at| !is_hidden(at));
-    let title = say(if has_questions { "Check your understanding" } else { "Summary" });
+    let title = say(if lesson.quiz.is_empty() { "Summary" } else { "Check your understanding" });
     let right = learning.right_answers();
     let outcomes = lesson.steps.iter().map(|step| learning.step_outcome(&step.id, &props.learner));
     let unaided = outcomes.clone().filter(|outcome| *outcome == Some(StepOutcome::Unaided)).count();
     // A demonstration is watched, so it has no score. Nor does it lead to the course's next lesson.
-    let is_demonstration = timed::is_timed(lesson);
+    let is_demonstration = is_timed(lesson);
     let is_left =
         |it: &(usize, Option<StepOutcome>)| !is_demonstration && it.1 <= Some(StepOutcome::Skipped);
     let left = Vec::from_iter(outcomes.enumerate().filter(is_left).map(|(at, _)| at));
@@ -69,24 +61,22 @@ pub(crate) fn render_content(props: &Props, lesson: &Lesson) -> Html {
         if is_demonstration && lesson.debrief.is_empty() { &titles } else { &lesson.debrief[..] };
     html! {
         <>
-            <h2 tabindex="-1" hidden={has_questions && props.slide.is_some()} data-testid="lesson-title">{ title }</h2>
+            <h2 tabindex="-1" data-testid="lesson-title">{ title }</h2>
             { for lesson.quiz.iter().enumerate().map(question) }
             <section {class} tabindex="-1" hidden={!is_summary} data-testid="lesson-finish">
-                if !props.is_presenting {
-                    <span class="finish-mark" aria-hidden="true">{ mark }</span>
-                    <h3>{ heading }</h3>
-                    <p lang={lang}>{ &lesson.title }</p>
-                    <div class="finish-scores">
-                        <p role="status" hidden={lesson.quiz.is_empty()} data-testid="quiz-result">
-                            { fill("{0} of {1} right", &[&right, &lesson.quiz.len()]) }
-                        </p>
-                        <p hidden={is_demonstration}>
-                            { fill("{0} of {1} steps solved yourself", &[&unaided, &lesson.steps.len()]) }
-                        </p>
-                    </div>
-                    { render_steps_left(props, &left) }
-                    { for props.finished_chapter.as_ref().filter(|_| left.is_empty()).map(render_chapter) }
-                }
+                <span class="finish-mark" aria-hidden="true">{ mark }</span>
+                <h3>{ heading }</h3>
+                <p lang={lang}>{ &lesson.title }</p>
+                <div class="finish-scores">
+                    <p role="status" hidden={lesson.quiz.is_empty()} data-testid="quiz-result">
+                        { fill("{0} of {1} right", &[&right, &lesson.quiz.len()]) }
+                    </p>
+                    <p hidden={is_demonstration}>
+                        { fill("{0} of {1} steps solved yourself", &[&unaided, &lesson.steps.len()]) }
+                    </p>
+                </div>
+                { render_steps_left(props, &left) }
+                { for props.finished_chapter.as_ref().filter(|_| left.is_empty()).map(render_chapter) }
                 <div class="debrief" data-testid="lesson-debrief">
                     { render_blocks(&props.page, lang, debrief) }
                 </div>

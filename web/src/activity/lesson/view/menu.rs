@@ -4,11 +4,13 @@ use super::{Props, print_page};
 use crate::activity::guide::report::render_report_item;
 use crate::activity::lesson::Run;
 use crate::activity::lesson::update::LessonEvent;
+use crate::activity::link::Link;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::activity::workbench::terminal::TerminalEvent;
 use crate::browser::dom::element_by_selector;
 use crate::browser::files::copy_or_select;
 use crate::browser::language::{fill, say};
+use crate::session::params::Source;
 use crate::widgets::button::button;
 use crate::widgets::menu::render_menu;
 use crate::widgets::render_if;
@@ -30,6 +32,7 @@ pub(super) fn render(props: &Props, lesson: &Lesson, run: &Run) -> Html {
         |testid, label| button(testid, label).on_click(page.callback(LessonEvent::Unfold(true)));
     let can_unfold = step.is_some() && !run.is_unfolded && learning.reading.is_none();
 
+    let id = lesson.id.clone();
     let items = html! {
         <>
             <div class="menu-group">{ for earlier.map(go_to) }</div>
@@ -45,7 +48,10 @@ pub(super) fn render(props: &Props, lesson: &Lesson, run: &Run) -> Html {
                 }) }
                 { render_if(learning.assigned_item().is_none(), || {
                     button("lesson-slides", say("Print slides"))
-                        .on_click(page.callback(PageEvent::Open(Dialog::Slides)))
+                        .on_click(page.on_click(move |page| {
+                            page.send(Link::slides(Source::Lesson(id.clone())));
+                            page.send(PageEvent::Open(Dialog::Slides { ends_presentation: true }));
+                        }))
                 }) }
                 { render_report_item(page) }
             </div>

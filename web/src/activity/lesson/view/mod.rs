@@ -59,7 +59,6 @@ pub(crate) struct Props {
     pub(crate) shows_exam_result: bool,
     /// A command cannot finish because time is paused.
     pub(crate) is_blocked: bool,
-    pub(crate) is_presenting: bool,
     /// The names of the slide's parts, if the pane is on one.
     pub(crate) slide: Option<String>,
     pub(crate) has_left_script: bool,
@@ -109,12 +108,7 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
             <div key="loading" class="lesson-head">{ render_progress_bar(props.setup) }</div>
         },
     };
-    let class = classes!(
-        "pane",
-        "lesson",
-        props.is_compact().then_some("compact"),
-        props.is_presenting.then_some("presented"),
-    );
+    let class = classes!("pane", "lesson", props.is_compact().then_some("compact"),);
     html! {
         <section
             {class}
@@ -145,9 +139,9 @@ fn newest_part_selector(props: &Props, run: &Run) -> Option<&'static str> {
             .as_ref()
             .is_some_and(|lesson| run.step_index >= lesson.steps.len()) =>
         {
-            (props.learning.is_quiz_answered() && !props.is_presenting).then_some(".finish")
+            props.learning.is_quiz_answered().then_some(".finish")
         }
-        _ if props.is_presenting || props.learning.reading.is_some() => None,
+        _ if props.learning.reading.is_some() => None,
         Phase::Passed if props.onward == Onward::Advance => Some(".player-steps [aria-current]"),
         Phase::Open if props.is_blocked => Some(".callout.warn"),
         Phase::Open if run.is_hint_new => Some(".hints"),
@@ -202,7 +196,7 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
             data-passed={(run.phase == Phase::Passed).to_string()}
             data-phase={step.map(|_| phase.as_str())}
         >
-            { render_if(!props.is_compact() && !props.is_presenting, || render_header(props, lesson, run)) }
+            { render_if(!props.is_compact(), || render_header(props, lesson, run)) }
             { render_status(props, run) }
             <div class="lesson-page">
                 <div
@@ -217,7 +211,7 @@ fn render_lesson(props: &Props, lesson: &Lesson, run: &Run, scroller: &NodeRef) 
             </div>
             <div
                 class="lesson-actions"
-                hidden={(props.is_presenting && step.is_some()) || (!is_end && is_above_terminal)}
+                hidden={!is_end && is_above_terminal}
                 data-end={is_end.to_string()}
             >
                 { actions }
@@ -245,16 +239,14 @@ pub(crate) fn render_status(props: &Props, run: &Run) -> Html {
             <p
                 class="callout"
                 role="status"
-                hidden={!props.has_left_script || props.learning.assigned_item().is_some() || props.is_presenting}
-                data-testid={(!props.is_presenting).then_some("lesson-off-script")}
+                hidden={!props.has_left_script || props.learning.assigned_item().is_some()}
+                data-testid="lesson-off-script"
             >
                 <span>{ say("You have left the script.") }</span>
-                if !props.is_presenting {
-                    { button("lesson-script", say("Return to it"))
-                        .on_click(props.page.callback(LessonEvent::ReturnToScript)) }
-                }
+                { button("lesson-script", say("Return to it"))
+                    .on_click(props.page.callback(LessonEvent::ReturnToScript)) }
             </p>
-            <p class="callout" role="status" hidden={!props.learning.has_returned || props.is_presenting}>
+            <p class="callout" role="status" hidden={!props.learning.has_returned}>
                 { say("This step needs the cluster as it was recorded, so your own commands were undone.") }
             </p>
             <p class="callout rereading" role="status" hidden={props.learning.reading.is_none()}>

@@ -24,8 +24,7 @@ pub(crate) struct QuestionView<'a> {
     pub(crate) is_locked: bool,
     /// The names of views in the reason are links.
     pub(crate) has_links: bool,
-    /// A slide has neither a heading nor the reason, which is in the speaker notes.
-    pub(crate) is_on_slide: bool,
+
     /// Shown above the reason.
     pub(crate) verdict: Html,
     pub(crate) choose: Callback<u8>,
@@ -42,7 +41,7 @@ impl QuestionView<'_> {
         html! {
             <>
                 <div class="question" hidden={self.is_folded}>
-                    <h3 hidden={self.is_on_slide}>{ title }</h3>
+                    <h3>{ title }</h3>
                     { render_blocks(page, lang, &question.text) }
                     <ul class="options" aria-label={title}>
                         { for self.order.iter().map(|at| self.render_option(*at, lang)) }
@@ -62,7 +61,7 @@ impl QuestionView<'_> {
                         </p>
                     }
                     {
-                        if *is_revealed && !self.is_on_slide {
+                        if *is_revealed {
                             render_linked_blocks(page, lang, &question.explanation, self.has_links)
                         } else {
                             Html::default()

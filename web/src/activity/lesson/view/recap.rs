@@ -13,7 +13,7 @@ use yew::prelude::*;
 pub(super) fn recalled_lesson<'p>(props: &'p Props, run: &Run) -> Option<&'p str> {
     let learning = &props.learning;
     let is_untouched = run.phase != Phase::Passed && run.attempts.is_empty();
-    let is_wanted = is_untouched && !props.is_presenting && learning.assigned_item().is_none();
+    let is_wanted = is_untouched && learning.assigned_item().is_none();
     props.learner.progress.lesson_before(today()).filter(|_| is_wanted)
 }
 

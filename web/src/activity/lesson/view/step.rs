@@ -7,6 +7,7 @@ use super::guidance::render_condition;
 use super::prose::{render_blocks, render_command, render_inlines, render_linked_blocks};
 use super::question::QuestionView;
 use crate::activity::guide::answer::AnswerField;
+use crate::activity::guide::player::shown_solution;
 use crate::activity::lesson::comparison::by_hand;
 use crate::activity::lesson::screen::{
     StepPhase, count_code_words, count_words, split_task, split_to_fit,
@@ -16,8 +17,8 @@ use crate::activity::lesson::{Phase, Run, timed};
 use crate::browser::language::{fill, say};
 use crate::session::handle::Request;
 use crate::widgets::button::button;
+use crate::widgets::goals;
 use crate::widgets::text::render_command_line;
-use crate::widgets::{goals, render_if};
 use host_query::GoalView;
 use lesson_data::{Lesson, LessonStep, Question};
 use session_input::Action;
@@ -38,7 +39,7 @@ struct StepView<'v> {
     run: &'v Run,
     lang: AttrValue,
     phase: StepPhase,
-    /// Nothing is folded: the learner has asked for that, or the step is presented.
+    /// Nothing is folded: the learner has asked for that.
     is_whole: bool,
 }
 
@@ -50,7 +51,7 @@ pub(super) fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run
         run,
         lang: lesson.language.clone().into(),
         phase: StepPhase::of(run, props.onward),
-        is_whole: run.is_unfolded || props.is_presenting || props.learning.reading.is_some(),
+        is_whole: run.is_unfolded || props.learning.reading.is_some(),
     };
     let StepView { lang, phase, .. } = &view;
     let page = &props.page;
@@ -60,27 +61,25 @@ pub(super) fn render_step(props: &Props, lesson: &Lesson, step: &LessonStep, run
     let is_over =
         *phase == StepPhase::Verdict || (*phase == StepPhase::Watch && props.walkthrough.is_some());
     let has_notes = props.learning.allows_help()
-        && !(props.is_presenting || props.is_compact())
+        && !props.is_compact()
         && (run.is_unfolded || (props.learning.is_demonstration && *phase == StepPhase::Read));
-    let is_slide = props.slide.is_some();
-    // A slide has the question, or else the title.
-    let has_title = !is_slide || !view.shows_prediction();
+
     let notes = if has_notes { &step.notes[..] } else { &[] };
     html! {
         <>
-            <h2 tabindex="-1" {lang} hidden={!has_title} data-testid="lesson-title">{ &step.title }</h2>
+            <h2 tabindex="-1" {lang} data-testid="lesson-title">{ &step.title }</h2>
             { crate::browser::language::render_fallback_note(lang) }
-            { render_if(!is_slide, || view.render_text()) }
+            { view.render_text() }
             { view.render_prediction() }
-            <div class={if is_over { "unseen" } else { "step-goals" }} hidden={props.is_presenting && !is_over}>
+            <div class={if is_over { "unseen" } else { "step-goals" }}>
                 { render_goals(props, lang, step, run, hides_goals) }
             </div>
             { render_pending_experiment(props, lang, step, run) }
             { view.render_remark() }
             { render_steps(props) }
-            { render_if(!props.is_presenting, || render_hints(props, lang, step, run)) }
-            { render_if(!is_slide, || view.render_explanation()) }
-            { render_if(!is_slide, || view.render_folded()) }
+            { render_hints(props, lang, step, run) }
+            { view.render_explanation() }
+            { view.render_folded() }
             <details class="notes" hidden={notes.is_empty()} open={run.is_unfolded}>
                 <summary data-testid="speaker-notes">{ say("Speaker notes") }</summary>
                 { render_blocks(page, lang, notes) }
@@ -116,21 +115,20 @@ impl StepView<'_> {
     /// The question, and later how the bet has turned out.
     fn render_prediction(&self) -> Html {
         let StepView { props, step, run, .. } = *self;
-        let is_revealed = props.learning.is_marked(run, props.is_presenting);
+        let is_revealed = props.learning.is_marked(run);
 
         let shows_question = self.is_whole || self.phase == StepPhase::Read;
         let question = step.prediction.as_ref().map(|question| {
             let page = props.page.clone();
             let view = QuestionView {
                 has_links: self.props.is_small,
-                is_on_slide: props.slide.is_some(),
                 question,
                 title: say("Predict"),
                 order: timed::option_order(question, self.lesson, &step.id, 0),
                 chosen: run.predicted,
                 is_folded: !shows_question,
                 is_revealed,
-                is_withheld: props.onward.withholds_verdict() && !props.is_presenting,
+                is_withheld: props.onward.withholds_verdict(),
                 is_locked: !run.can_bet(),
                 verdict: self.render_verdict(question, shows_question),
                 choose: Callback::from(move |option| page.send(LessonEvent::Bet(option))),
@@ -204,12 +202,12 @@ impl StepView<'_> {
                     class={classes!("evidence", is_table.then_some("table"))}
                     translate="no"
                     tabindex="0"
-                    hidden={evidence.is_empty() || self.props.slide.is_some()}
+                    hidden={evidence.is_empty()}
                     data-figure=""
                 >
                     { for lines }
                 </pre>
-                <p class="hint" hidden={evidence.is_empty() || evidence.contains('\n') || self.props.is_presenting}>
+                <p class="hint" hidden={evidence.is_empty() || evidence.contains('\n')}>
                     { say("It printed nothing.") }
                 </p>
             </div>
@@ -222,7 +220,6 @@ impl StepView<'_> {
         let condition = props.learning.shown_condition(run);
         let is_free = run.phase == Phase::Open && !run.is_skipped && condition.is_none();
         let has_reason = props.learning.shown_reason(step, run).is_some();
-        let is_alone = !props.is_presenting;
         let is_holding = is_free && run.is_holding && !has_reason;
         let is_blocked = is_free && props.is_blocked && !run.is_holding;
         let is_stuck = is_free
@@ -233,17 +230,17 @@ impl StepView<'_> {
         html! {
             <>
                 { render_condition(&props.page, &self.lang, condition) }
-                <p class="hint" role="status" hidden={!(is_alone && run.is_skipped)}>
+                <p class="hint" role="status" hidden={!run.is_skipped}>
                     { say("Running the solution\u{2026}") }
                 </p>
-                <p class="hint" role="status" hidden={!(is_alone && is_holding)} data-testid="lesson-hold">
+                <p class="hint" role="status" hidden={!is_holding} data-testid="lesson-hold">
                     { say("Take your time: the cluster is paused until you send a request.") }
                 </p>
                 <p class="callout warn" role="status" hidden={!is_blocked}>
                     <span>{ say("Time is paused, so your command cannot finish.") }</span>
                     <button onclick={play}>{ say("Resume") }</button>
                 </p>
-                <p class="hint" hidden={!(is_alone && is_stuck)}>
+                <p class="hint" hidden={!is_stuck}>
                     { say("Stuck, or already past this step? Reset step restores the cluster to the \
                         start of the step, and Skip moves on.") }
                 </p>
@@ -254,12 +251,7 @@ impl StepView<'_> {
     fn render_explanation(&self) -> Html {
         let StepView { props, step, run, .. } = *self;
         let is_passed = run.phase == Phase::Passed;
-        let keeps_answer = props.is_presenting && step.prediction.is_some() && !run.is_revealed;
-        let is_shown = self.phase == StepPhase::Verdict && !keeps_answer;
-        // A presentation hides the heading, which would leave an empty box.
-        let is_empty =
-            props.is_presenting && step.after.is_empty() && props.learning.question(run).is_none();
-        if !is_passed || !is_shown || is_empty {
+        if !is_passed || self.phase != StepPhase::Verdict {
             return html! { <span hidden=true /> };
         }
 
@@ -267,7 +259,7 @@ impl StepView<'_> {
         let unquoted = |line: &String| line.replace(['"', '\''], "");
         let was_entered =
             |line: &String| run.attempts.iter().any(|it| unquoted(it).contains(&unquoted(line)));
-        let solution = timed::shown_solution(step);
+        let solution = shown_solution(step);
         let differs = !run.attempts.is_empty() && !solution.iter().all(was_entered);
         let lines = by_hand(&solution).into_iter().filter(|_| differs);
 
@@ -289,9 +281,7 @@ impl StepView<'_> {
         let (first, rest) = split_to_fit(&step.after, words_max);
         html! {
             <div class="after" data-testid="lesson-after">
-                if !props.is_presenting {
-                    <h3 class={step.prediction.is_some().then_some("unseen")}>{ say("\u{2713} Step complete") }</h3>
-                }
+                <h3 class={step.prediction.is_some().then_some("unseen")}>{ say("\u{2713} Step complete") }</h3>
                 { render_linked_blocks(&props.page, &self.lang, &first, props.is_small) }
                 if !rest.is_empty() {
                     <details class="read-more">
@@ -302,7 +292,7 @@ impl StepView<'_> {
                 if props.learning.reading.is_none() {
                     { render_watch_again(props, run) }
                 }
-                <details class="model-solution" hidden={!differs || props.is_presenting}>
+                <details class="model-solution" hidden={!differs}>
                     <summary>{ say("Model solution") }</summary>
                     <pre translate="no">
                         { for lines.map(|line| html! { <div>{ render_command_line(&line) }</div> }) }
@@ -354,7 +344,7 @@ fn render_pending_experiment(
     step: &LessonStep,
     run: &Run,
 ) -> Html {
-    let is_due = !props.onward.withholds_verdict() || props.is_presenting && run.is_explained;
+    let is_due = !props.onward.withholds_verdict();
     let pending = props.learning.pending_experiment(run).filter(|_| is_due);
     let offer = pending.map(|experiment| &experiment.offer).filter(|offer| !offer.is_empty());
     // Some experiments cannot be repeated once the step is passed, but the solution performs them.

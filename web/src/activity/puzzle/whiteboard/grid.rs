@@ -22,6 +22,12 @@ pub(super) struct Grid<'g> {
     pub(super) select: Option<Callback<Place>>,
 }
 
+/// Logs that can only be looked at.
+pub(crate) fn render_logs(logs: &Logs) -> Html {
+    Grid { logs, answers: None, drawn: None, strikes_lost: false, selected: None, select: None }
+        .render()
+}
+
 impl Grid<'_> {
     pub(super) fn render(&self) -> Html {
         let logs = &self.logs.0;

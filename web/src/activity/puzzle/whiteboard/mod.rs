@@ -5,9 +5,8 @@
 //! `inside.wasm`, so that other puzzles need not wait for them.
 
 mod answers;
-mod classic;
 mod editor;
-mod grid;
+pub(crate) mod grid;
 pub(crate) mod play;
 mod question;
 pub(crate) mod show;

@@ -30,7 +30,7 @@ pub(crate) fn render_plan(page: &ActivityHandle, puzzle: &Puzzle, board: &Board)
     }
 }
 
-pub(super) fn is_followed(puzzle: &Puzzle, board: &Board) -> bool {
+fn is_followed(puzzle: &Puzzle, board: &Board) -> bool {
     board.moves.iter().zip(&puzzle.solution).all(|(made, planned)| made.played == *planned)
 }
 

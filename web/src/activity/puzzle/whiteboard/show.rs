@@ -25,9 +25,6 @@ pub(crate) struct Props {
 }
 
 pub(super) fn render(props: Props) -> Html {
-    if let Kind::Classic(scene) = props.question.kind {
-        return super::classic::render(&props, scene);
-    }
     let key = format!("show {}", props.puzzle.id);
     html! { <Show {key} ..props /> }
 }

@@ -37,9 +37,12 @@ pub(super) fn use_lessons(page: &ActivityHandle, items: Vec<Item>) -> Lessons {
         (items, current_code()),
         capture!([page, lessons = lessons.dispatcher()], move |(items, _)| {
             // A demonstration is not among the site's lessons, but its author has the draft.
-            let own =
-                if items.is_empty() { Vec::new() } else { drafts::load_all(&Stores::of_browser()) };
-            own.iter().for_each(|(_, draft)| lessons.dispatch(drafts::outline(draft)));
+            let own = if items.is_empty() {
+                Vec::new()
+            } else {
+                drafts::load_lessons(&Stores::of_browser())
+            };
+            own.iter().for_each(|draft| lessons.dispatch(drafts::outline(draft)));
 
             for item in items.iter().filter(|it| matches!(it, Item::Lesson(_))) {
                 let lessons = lessons.clone();

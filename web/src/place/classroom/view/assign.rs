@@ -14,7 +14,9 @@ use crate::widgets::button::button;
 use crate::widgets::link_field::{LinkField, PREVIEW_COURSE};
 use crate::widgets::text::render_translated;
 use crate::widgets::{capture, render_if, use_watch};
-use classroom::{Assignment, ITEMS_MAX, Item, LIMIT_MINUTES_MAX, TITLE_CHARS_MAX, qr};
+use classroom::{
+    Assignment, INSTRUCTIONS_CHARS_MAX, ITEMS_MAX, Item, LIMIT_MINUTES_MAX, TITLE_CHARS_MAX,
+};
 use session_format::lesson_link;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -47,6 +49,7 @@ impl Draft {
         let Assignment { title, items, allows_hints, .. } = &self.assignment;
         let Draft { seed, limit, .. } = self;
         let mut text = format!("title {title}\nseed {seed}\nlimit {limit}\nhints {allows_hints}\n");
+        text += &format!("instructions {}\n", self.assignment.instructions.replace('\n', "\t"));
         text.extend(self.questions.iter().map(|id| format!("question {id}\n")));
         text.extend(items.iter().map(|item| format!("item {}\n", item.name())));
         text
@@ -56,6 +59,8 @@ impl Draft {
         for (key, value) in text.lines().filter_map(|line| line.split_once(' ')) {
             match key {
                 "title" => self.assignment.title = value.into(),
+                // A tab stands for a line's end.
+                "instructions" => self.assignment.instructions = value.replace('\t', "\n"),
                 "seed" => self.seed = value.into(),
                 "limit" => self.limit = value.into(),
                 "hints" => self.assignment.allows_hints = value == "true",
@@ -102,9 +107,15 @@ impl Draft {
             }
         };
         let title = self.assignment.title.trim().chars().take(TITLE_CHARS_MAX).collect();
-        let assignment = Assignment { title, seed, limit_minutes, ..self.assignment.clone() };
+        let instructions =
+            self.assignment.instructions.trim().chars().take(INSTRUCTIONS_CHARS_MAX).collect();
+        let assignment =
+            Assignment { title, seed, limit_minutes, instructions, ..self.assignment.clone() };
         match assignment.items.len() {
-            0 => Err(fill("Choose lessons, puzzles, incidents or an exam to get a link.", &[])),
+            0 => Err(fill(
+                "Choose lessons, drills, puzzles, incidents or an exam to get a link.",
+                &[],
+            )),
             1..=ITEMS_MAX => Ok(assignment),
             _ => Err(fill("An assignment can have at most {0} items.", &[&ITEMS_MAX])),
         }
@@ -161,7 +172,7 @@ pub(super) fn AssignPage(props: &Props) -> Html {
         <div hidden={!props.open}>
             { render_if(props.open, || render_head(
                 say("Assignments"),
-                say("Choose lessons, puzzles, incidents or an exam, and get a link and a QR code for \
+                say("Choose lessons, drills, puzzles, incidents or an exam, and get a link and a QR code for \
                      your class."),
                 Html::default(),
             )) }
@@ -227,6 +238,10 @@ fn render_choices(Props { course, .. }: &Props, draft: &UseReducerHandle<Draft>)
             groups.push(group(render_translated(&track.titles), items));
         }
     }
+    groups.push(group(
+        say("Drills").into(),
+        drills::Topic::all().map(|it| Item::Drills(it.id())).into(),
+    ));
     if let Some(catalogue) = &course.catalogue {
         let puzzles = catalogue.puzzles.iter().map(|card| Item::Puzzle(card.id.clone()));
         groups.push(group(say("Puzzles").into(), puzzles.collect()));
@@ -271,6 +286,16 @@ fn render_settings(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
                     oninput={edit(|draft, input| draft.assignment.title = input.value())}
                 />
             </label>
+            <label class="field whole">
+                { say("Instructions") }
+                <textarea
+                    rows="2"
+                    maxlength={INSTRUCTIONS_CHARS_MAX.to_string()}
+                    value={assignment.instructions.clone()}
+                    data-testid="assign-instructions"
+                    oninput={edit(|draft, input| draft.assignment.instructions = input.value())}
+                />
+            </label>
             <label class="field">
                 { say("Time limit in minutes") }
                 <input
@@ -293,7 +318,7 @@ fn render_settings(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
                 />
             </label>
             <p class="hint whole">
-                { say("The seed selects the details of incidents and exams. Lessons do not vary.") }
+                { say("The seed selects the details of drills, incidents and exams. Lessons do not vary.") }
             </p>
             <label class="whole">
                 <input
@@ -343,19 +368,14 @@ fn render_link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
             return html! { <p {class} role="status" data-testid="assign-problem">{ text }</p> };
         }
     };
-    let (size, path) = qr::svg_path(&link).unwrap_or_default();
+    let (svg, source) = super::qr_code(&link).unwrap_or_default();
+    let has_code = !svg.is_empty();
     let found = assignment.items.iter().filter_map(|item| props.course.find_item(item));
     let minutes: u32 = found.map(|(_, minutes)| u32::from(minutes)).sum();
     let enlarge = capture!([draft], move |_| {
         draft.dispatch(Box::new(|draft| draft.is_code_enlarged ^= true))
     });
-    // Scanners need dark on light, in both colour schemes.
-    let svg = format!(
-        "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {size} {size}' \
-         shape-rendering='crispEdges'><path d='M0 0H{size}V{size}H0z' fill='white'/><path \
-         d='{path}'/></svg>"
-    );
-    let source = format!("data:image/svg+xml,{}", js_sys::encode_uri_component(&svg));
+
     let save = move |_| _ = download("etcd-lab-assignment.svg", svg.as_bytes());
     html! {
         <div class="assign-link">
@@ -380,7 +400,7 @@ fn render_link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
                 <img
                     src={source}
                     alt={say("QR code of the link")}
-                    hidden={size == 0}
+                    hidden={!has_code}
                     data-testid="assign-qr"
                 />
                 <div>
@@ -388,10 +408,10 @@ fn render_link(props: &Props, draft: &UseReducerHandle<Draft>) -> Html {
                     <p class="hint" data-testid="assign-summary">
                         { fill("About {0} min", &[&minutes]) }
                     </p>
-                    <p class="hint" hidden={size != 0} data-testid="assign-no-qr">
+                    <p class="hint" hidden={has_code} data-testid="assign-no-qr">
                         { say("The link is too long for a QR code.") }
                     </p>
-                    <div class="verbs" hidden={size == 0}>
+                    <div class="verbs" hidden={!has_code}>
                         { button("assign-enlarge",
                             say(if draft.is_code_enlarged { "Back to the form" } else { "Enlarge QR code" }))
                             .on_click(enlarge) }
@@ -412,6 +432,7 @@ mod tests {
         let mut draft = Draft { seed: "x 1".into(), limit: "20".into(), ..Draft::default() };
         draft.assignment.title = " Week 3: item v2".into();
         draft.assignment.items = vec![Item::Lesson("v1".into()), Item::Incident("quota".into())];
+        draft.assignment.instructions = "Before the break.\n\nitem v3\n".into();
         draft.add_question("logs-safe_1_1".into());
         assert_eq!(Draft::default().restore(&draft.to_text()), draft);
     }

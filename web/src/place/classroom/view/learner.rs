@@ -112,6 +112,13 @@ pub(super) fn LearnerView(props: &Props) -> Html {
                     <span {class}>{ status }</span>
                     { clock(false) }
                 </div>
+                <p
+                    class="assignment-instructions"
+                    hidden={active.assignment.instructions.is_empty()}
+                    data-testid="assignment-instructions"
+                >
+                    { &active.assignment.instructions }
+                </p>
                 <div data-testid="assignment">{ body }</div>
             </Modal>
         </div>
@@ -199,6 +206,7 @@ fn render_row(
         Item::Incident(_) => "Incident",
         Item::Exam(_) => "Exam",
         Item::Puzzle(_) => "Puzzle",
+        Item::Drills(_) => "Drills",
     });
     let mut facts = vec![kind.to_string()];
     let (earned, possible) = result.total();
@@ -221,6 +229,7 @@ fn render_row(
         Item::Exam(_) if work.started_ms.is_some() => "Continue",
         _ if done == 0 => "Begin",
         Item::Lesson(_) if done < result.steps.len() || result.quiz.is_none() => "Continue",
+        Item::Drills(_) if done < result.steps.len() => "Continue",
         _ => "Review",
     });
     let id = format!("assignment-item-{}", at + 1);

@@ -17,17 +17,18 @@ use crate::browser::language;
 use crate::browser::language::{fill, say};
 use crate::browser::storage::Stores;
 use crate::place::demonstration::drafts;
-use crate::place::teacher_tools::{Download, TeacherTools};
+use crate::place::teacher_tools::{Download, TeacherTools, render_tool};
 use crate::session::section::{Place, Section};
 use crate::widgets::ByIdentity;
 use board::whiteboard::Question;
 use classroom::{Assignment, Item, Outcome, Submission};
 use lesson_data::{CardText, LessonIndex};
 use practice::Catalogue;
-use session_format::demonstration::Draft;
+use session_format::demonstration::Part;
 use yew::prelude::*;
 
 const QUESTION_MINUTES: u16 = 3;
+const SET_MINUTES: u16 = 8;
 
 /// The bars of an exam and an assignment, the learner's dialog, and the presenter window.
 pub(crate) fn render_teaching(page: ActivityHandle, state: &State) -> Html {
@@ -46,10 +47,23 @@ pub(crate) fn render_teaching(page: ActivityHandle, state: &State) -> Html {
                 has_bar={!state.page.is_presenting}
             />
             <span hidden=true>
-                { for TeacherTools::get().map(|it| (it.render_presenter_window)(page, state)) }
+                { render_tool(&page, state, state.page.presenter_window.is_some(), |it| it.render_presenter_window) }
             </span>
         </div>
     }
+}
+
+/// A link's QR code as an SVG file, and as the source of an image. `None` if the link is too long.
+pub(crate) fn qr_code(link: &str) -> Option<(String, String)> {
+    let (size, path) = classroom::qr::svg_path(link)?;
+    // Scanners need dark on light, in both colour schemes.
+    let svg = format!(
+        "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 {size} {size}' \
+         shape-rendering='crispEdges'><path d='M0 0H{size}V{size}H0z' fill='white'/><path \
+         d='{path}'/></svg>"
+    );
+    let source = format!("data:image/svg+xml,{}", js_sys::encode_uri_component(&svg));
+    Some((svg, source))
 }
 
 /// The sections Assignments and Results, of which at most one is `shown`.
@@ -59,42 +73,39 @@ pub(crate) fn render_teacher_pages(
     shown: Option<Section>,
 ) -> Html {
     // The code is fetched ahead on any page of Teach.
-    let is_teaching = shown.is_some_and(|it| it.place() == Place::Teach);
-    let has_window = state.page.presenter_window.is_some();
-    let is_assigning = shown == Some(Section::Assignments);
-    let assign = match TeacherTools::get() {
-        Some(tools) => (tools.render_assign_page)(page.clone(), state, is_assigning),
+
+    match TeacherTools::get() {
+        Some(tools) => (tools.render_pages)(page.clone(), state, shown),
         None => html! {
-            <div hidden={!is_assigning}>
-                if is_teaching || has_window {
+            <div hidden={!matches!(shown, Some(Section::Assignments | Section::Results))}>
+                if shown.is_some_and(|it| it.place() == Place::Teach) {
                     <Download page={page.clone()} />
                 }
             </div>
         },
-    };
-    html! {
-        <div class="teaching">
-            <div class="teaching">{ assign }</div>
-            <results::Results
-                page={page.clone()}
-                course={Course::new(&state.page.library)}
-                open={shown == Some(Section::Results)}
-                revision={state.page.learner.revision}
-                takes_drops={is_teaching}
-            />
-        </div>
     }
 }
 
-pub(crate) fn render_assign_page(page: ActivityHandle, state: &State, open: bool) -> Html {
+pub(crate) fn render_pages(page: ActivityHandle, state: &State, shown: Option<Section>) -> Html {
     html! {
-        <assign::AssignPage
-            {page}
-            course={Course::new(&state.page.library)}
-            {open}
-            question={state.page.question.clone()}
-            demonstration={state.page.assigned_draft.clone()}
-        />
+        <div class="teaching">
+            <div class="teaching">
+                <assign::AssignPage
+                    page={page.clone()}
+                    course={Course::new(&state.page.library)}
+                    open={shown == Some(Section::Assignments)}
+                    question={state.page.question.clone()}
+                    demonstration={state.page.assigned_draft.clone()}
+                />
+            </div>
+            <results::Results
+                {page}
+                course={Course::new(&state.page.library)}
+                open={shown == Some(Section::Results)}
+                revision={state.page.learner.revision}
+                takes_drops={shown.is_some_and(|it| it.place() == Place::Teach)}
+            />
+        </div>
     }
 }
 
@@ -106,16 +117,15 @@ struct Course {
     /// Whether a part has neither arrived nor failed yet.
     is_loading: bool,
     /// The teacher's complete demonstrations, with their ids. See [`use_drafts`].
-    drafts: Vec<(String, ByIdentity<Draft>)>,
+    drafts: Vec<(String, ByIdentity<Part>)>,
 }
 
 /// The course with the teacher's demonstrations, which are read whenever their page opens.
 #[hook]
 fn use_drafts(course: &Course, is_open: bool) -> Course {
     let drafts = use_memo(is_open, |is_open| {
-        let all = if *is_open { drafts::load_all(&Stores::of_browser()) } else { Vec::new() };
-        let complete = all.into_iter().filter(|(_, draft)| draft.problem().is_none());
-        Vec::from_iter(complete.map(|(_, draft)| (draft.id(), ByIdentity(draft.into()))))
+        let all = if *is_open { drafts::load_lessons(&Stores::of_browser()) } else { Vec::new() };
+        Vec::from_iter(all.into_iter().map(|draft| (draft.id(), ByIdentity(draft.into()))))
     });
     Course { drafts: (*drafts).clone(), ..course.clone() }
 }
@@ -131,7 +141,7 @@ impl Course {
         }
     }
 
-    fn find_draft(&self, item: &Item) -> Option<&Draft> {
+    fn find_draft(&self, item: &Item) -> Option<&Part> {
         self.drafts.iter().find(|(id, _)| *id == item.name()).map(|(_, draft)| &*draft.0)
     }
 
@@ -139,8 +149,14 @@ impl Course {
     fn find_item(&self, item: &Item) -> Option<(CardText, u16)> {
         let language = language::current_code();
         if let Some(draft) = self.find_draft(item) {
-            let text = CardText { language, title: drafts::title(draft), ..CardText::default() };
+            let text =
+                CardText { language, title: drafts::lesson_title(draft), ..CardText::default() };
             return Some((text, draft.minutes().into()));
+        }
+        if let Item::Drills(id) = item {
+            let topic = drills::Topic::all().into_iter().find(|it| it.id() == *id)?;
+            let title = fill("Five drills: {0}", &[&say(topic.as_str())]);
+            return Some((CardText { language, title, ..CardText::default() }, SET_MINUTES));
         }
         if let (Item::Puzzle(_), Some(puzzle)) = (item, find_puzzle(item.id())) {
             // Many questions have the same words, so the logs tell them apart.
@@ -171,6 +187,7 @@ impl Course {
                 let exam = self.catalogue.as_ref()?.exam(id)?;
                 Some((exam.text(language)?, exam.minutes))
             }
+            Item::Drills(_) => None,
         }
     }
 

@@ -70,6 +70,7 @@ impl View<'_> {
             (_, Part::Quiz) => fill("Quiz", &[]),
             (Item::Incident(_), _) => fill("Resolve the incident", &[]),
             (Item::Puzzle(_), _) => fill("Solve the puzzle", &[]),
+            (Item::Drills(_), Part::Step(number)) => fill("Drill {0}", &[&number]),
             (_, Part::Step(id)) => {
                 self.lessons.step(item, id).map_or(id, |step| &step.title).into()
             }

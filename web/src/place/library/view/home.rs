@@ -222,7 +222,7 @@ impl Listing<'_> {
                 say("How etcd works"),
                 say("A story in five minutes: one server, a cluster, and what happens when it fails.").into(),
                 button("home-story", say("Watch"))
-                    .on_click(self.page.callback(Link::Story(Default::default()))),
+                    .on_click(self.page.callback(Link::story(0))),
             );
         };
         let text = puzzle.text(&self.language).cloned().unwrap_or_default();

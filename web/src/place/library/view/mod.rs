@@ -123,6 +123,9 @@ fn LibraryPage(props: &Props) -> Html {
     use_watch(section, page.clone(), move |_, page| {
         with_library(&page, |_| {});
         page.send(PageRequest::Load(library::CATALOGUE));
+        if section == Some(Section::Demonstrations) {
+            page.send(PageRequest::Load(library::PRESENTATIONS));
+        }
         element_by_testid("library").iter().for_each(|it| it.set_scroll_top(0));
     });
     use_effect_with(library.section.map(Section::place), |place| {

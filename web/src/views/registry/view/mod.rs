@@ -51,6 +51,8 @@ pub(crate) struct Props {
     pub(crate) commands: ByIdentity<Vec<Command>>,
     pub(crate) view: View,
     pub(crate) is_etcd_running: bool,
+    /// On a slide, the presentation chooses the step of the followed writes.
+    pub(crate) followed_step: Option<Option<usize>>,
     pub(crate) picture: KeyPicture,
 }
 
@@ -174,6 +176,14 @@ pub(crate) fn RegistryPanel(props: &Props) -> Html {
     use_effect_with((props.epoch, props.commands.clone()), {
         let update = panel.update_callback(|registry, commands| registry.set_commands(&commands));
         move |(_, commands)| update.emit(Rc::clone(&commands.0))
+    });
+    if let Some(step) =
+        props.followed_step.filter(|it| *it != panel.registry.borrow().follow.position())
+    {
+        panel.registry.borrow_mut().show_step(step);
+    }
+    use_watch(panel.registry.borrow().follow.position(), panel.clone(), |_, panel| {
+        panel.send_due_query()
     });
     let registry = panel.registry.borrow();
     let explorer = ExplorerHandle {

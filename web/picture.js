@@ -268,6 +268,18 @@ function drawGenerated(canvas, element, side) {
 }
 
 /**
+ * The bullet or the number of a list's item.
+ * @type {(element: Element, style: CSSStyleDeclaration, box: Box) => string}
+ */
+function drawMarker(element, style, box) {
+  if (!element.matches('.prose li') || style.listStyleType === 'none') return '';
+  const number = [...(element.parentElement?.children ?? [])].indexOf(element) + 1;
+  const size = parseFloat(style.fontSize);
+  const place = { x: box.left - size * 0.3, y: box.top + parseFloat(style.lineHeight) / 2 + size * 0.36, 'text-anchor': 'end' };
+  return tag('text', { ...place, ...font(style), ...paint('fill', style.color) }, element.matches('ol > *') ? `${number}.` : '•');
+}
+
+/**
  * A part of the picture is drawn whole, also where it is scrolled out of sight.
  * @type {(canvas: Canvas, element: Element, isPart?: boolean) => string}
  */
@@ -301,7 +313,7 @@ function drawElement(canvas, element, isPart = false) {
       return child instanceof Text && isHtml && isVisible ? drawText(inside, child, element) : '';
     });
     const [before, after] = isHtml ? [drawGenerated(inside, element, 'before'), drawGenerated(inside, element, 'after')] : ['', ''];
-    const content = before + children.join('') + after;
+    const content = drawMarker(element, style, box) + before + children.join('') + after;
     if (clips && content) {
       const id = `clip${canvas.ids.next++}`;
       drawn += tag('clipPath', { id }, tag('rect', rectangle(box))) + tag('g', { 'clip-path': `url(#${id})` }, content);
@@ -347,6 +359,8 @@ async function drawPicture(prefersTab) {
   const drawn = parts.flatMap((part) => {
     /** @type {Canvas} */
     const canvas = { ink: [], clip: EVERYWHERE, ids };
+    // Slides keep their margins, so that their titles have one size and place.
+    if (stage.matches('[data-slide]')) addInk(canvas, part.getBoundingClientRect());
     const shapes = drawElement(canvas, part, true);
     return shapes ? [{ shapes, box: union(canvas.ink) }] : [];
   });

@@ -32,9 +32,12 @@ impl State {
         self.slides().is_some()
     }
 
-    /// Slides would show the solutions of an assigned lesson, and have their own way out.
+    /// Slides would show the solutions of an assigned lesson, and have their own way out. The editor has its
+    /// own button.
     pub(crate) fn can_present(&self) -> bool {
-        self.lesson().is_none_or(|it| it.assigned_item().is_none()) && self.slides().is_none()
+        self.lesson().is_none_or(|it| it.assigned_item().is_none())
+            && !self.has_slides()
+            && !self.shows_demonstration_editor()
     }
 
     /// Whether a lesson or a drill says what to do.

@@ -20,6 +20,8 @@ pub(crate) struct Parts {
     pub(crate) has_guide: bool,
     /// The presenter is typing.
     pub(crate) has_terminal: bool,
+    /// The presenter has left the slide, to try something on its cluster.
+    pub(crate) is_aside: bool,
     /// The messages that are on their way are not the slide's subject.
     pub(crate) hides_traffic: bool,
 }
@@ -52,12 +54,16 @@ impl State {
                 has_figure,
                 has_terminal,
                 has_title: has_figure,
+                is_aside: true,
                 ..Parts::default()
             };
         }
 
         let has_image = step.image.is_some() || !step.link.is_empty();
         let has_picture = slide.has_picture && is_staged && !has_image;
+        if has_picture && !slides.is_set_up {
+            return Parts { has_title: true, ..Parts::default() };
+        }
         let has_figure = (slide.has_picture && !is_staged) || has_image;
         // Beside a story's picture, the text is a remark below the sentence.
         let has_text = slide.prose.is_some() && !step.picture.has_remarks();
@@ -66,7 +72,7 @@ impl State {
             && !self.is_editing_slide();
         Parts {
             has_title: slide.title.is_some(),
-            has_picture: has_picture && slides.is_set_up,
+            has_picture,
             has_figure,
             has_output: slide.output.is_some(),
             has_words: slide.has_question || (has_text && !is_empty),
@@ -87,6 +93,7 @@ impl Parts {
             ("words", self.has_words),
             ("guide", self.has_guide),
             ("terminal", self.has_terminal),
+            ("aside", self.is_aside),
         ];
         Vec::from_iter(parts.into_iter().filter(|it| it.1).map(|it| it.0)).join(" ")
     }

@@ -166,9 +166,11 @@ pub(crate) fn arrange(needs: &Needs) -> Grid {
             Grid::column(&[(Stage, REST), (Terminal, "auto")])
                 .with_left(Guide, &format!("{EDITOR_PX}px"))
         }
-        _ if needs.has_slides => {
-            Grid::column(&[(Stage, "38vh"), (Terminal, "auto"), (Guide, "70vh")])
-        }
+        _ if needs.has_slides => Grid::column(&[
+            (Stage, "max(78vh, 380px)"),
+            (Terminal, "max-content"),
+            (Guide, "max(70vh, 380px)"),
+        ]),
         (Viewport::Large, _) if needs.is_presenting => Grid::only(Stage),
         (Viewport::Large, _) => arrange_large(needs),
         (Viewport::Low, Pane::Lesson) if needs.points_at_diagram => {

@@ -233,9 +233,11 @@ impl ActiveAssignment {
     /// The set of the item with this index, at its first drill that is not done.
     pub(crate) fn drill_set(&self, at: usize, patterns: &[Pattern]) -> Option<DrillSet> {
         let item = self.assignment.items.get(at)?;
-        let own = Vec::from_iter(patterns.iter().filter(|it| it.topic.id() == item.id()));
-        let first = self.assignment.seed.checked_rem(own.len() as u64)? as usize;
-        let ids = own.iter().cycle().skip(first).take(SET_DRILLS).map(|it| it.id.clone());
+        let mut own = Vec::from_iter(patterns.iter().filter(|it| it.topic.id() == item.id()));
+        let first = self.assignment.seed.checked_rem(own.len() as u64)?;
+        own.rotate_left(first as usize);
+        own.sort_by_key(|it| it.is_edge_case);
+        let ids = own.iter().cycle().take(SET_DRILLS).map(|it| it.id.clone());
 
         // Help is remembered by drill and seed, so learners at one computer get other values.
         let seed = self.assignment.seed.wrapping_add((self.learner * SET_DRILLS) as u64);

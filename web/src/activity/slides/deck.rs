@@ -10,7 +10,7 @@ use crate::browser::language::fill;
 use crate::session::params::SlidePlace;
 use host_query::Goal;
 use lesson_data::presentation::{Content, Kind, Picture, Presentation, Script, Step};
-use lesson_data::{Block, HighlightTarget, Inline, Lesson, LessonStep, Question};
+use lesson_data::{Alignment, Block, HighlightTarget, Inline, Lesson, LessonStep, Question};
 use practice::Guidance;
 use session_format::demonstration::{self as draft, Draft, Field};
 use std::rc::Rc;
@@ -268,16 +268,35 @@ fn apply_texts(step: &mut Step, own: &draft::Step) {
     (step.sentences, step.mark) = (own.sentences.clone(), own.mark.clone());
 }
 
-/// A teacher's text has paragraphs, lists that begin with `- `, `` `code` `` and `**bold**`.
+/// A teacher's text has paragraphs, lists that begin with `- ` or `1. `, rows of a table between `|`,
+/// `` `code` `` and `**bold**`.
 fn read_blocks(text: &str) -> Vec<Block> {
     let mut blocks = Vec::new();
     for line in text.lines().map(str::trim).filter(|it| !it.is_empty()) {
-        match (line.strip_prefix("- "), blocks.last_mut()) {
-            (Some(item), Some(Block::List { items, .. })) => items.push(read_inlines(item)),
-            (Some(item), _) => {
-                blocks.push(Block::List { is_ordered: false, items: vec![read_inlines(item)] })
+        let numbered =
+            line.split_once(". ").filter(|it| it.0.parse::<u8>().is_ok()).map(|it| (true, it.1));
+        let item = line.strip_prefix("- ").map(|it| (false, it)).or(numbered);
+        let cells = line.strip_prefix('|').and_then(|it| it.strip_suffix('|'));
+        let row = cells.map(|it| Vec::from_iter(it.split('|').map(|it| read_inlines(it.trim()))));
+        match (item, row, blocks.last_mut()) {
+            (Some((kind, item)), _, Some(Block::List { is_ordered, items }))
+                if kind == *is_ordered =>
+            {
+                items.push(read_inlines(item))
             }
-            (None, _) => blocks.push(Block::Paragraph(read_inlines(line))),
+            (Some((is_ordered, item)), ..) => {
+                blocks.push(Block::List { is_ordered, items: vec![read_inlines(item)] })
+            }
+            (_, Some(row), Some(Block::Table { alignments, rows }))
+                if row.len() == alignments.len() =>
+            {
+                rows.push(row)
+            }
+            (_, Some(row), _) => blocks.push(Block::Table {
+                alignments: vec![Alignment::Center; row.len()],
+                rows: vec![row],
+            }),
+            _ => blocks.push(Block::Paragraph(read_inlines(line))),
         }
     }
     blocks
@@ -303,8 +322,18 @@ fn read_inlines(mut text: &str) -> Vec<Inline> {
 /// A text as the teacher edits it.
 pub(crate) fn write_blocks(blocks: &[Block]) -> String {
     let lines = blocks.iter().flat_map(|block| match block {
-        Block::List { items, .. } => {
-            items.iter().map(|it| format!("- {}", write_inlines(it))).collect()
+        Block::List { is_ordered, items } => {
+            let sign = |number: usize| if *is_ordered { format!("{number}.") } else { "-".into() };
+            (1..)
+                .zip(items)
+                .map(|(number, it)| format!("{} {}", sign(number), write_inlines(it)))
+                .collect()
+        }
+        Block::Table { rows, .. } => {
+            let cells = |row: &Vec<Vec<Inline>>| {
+                Vec::from_iter(row.iter().map(|it| write_inlines(it))).join(" | ")
+            };
+            rows.iter().map(|it| format!("| {} |", cells(it))).collect()
         }
         Block::Command(lines) => lines.iter().map(|it| format!("`{it}`")).collect(),
         Block::Verbatim(text) => text.lines().map(|it| format!("`{it}`")).collect(),
@@ -419,6 +448,8 @@ mod tests {
             let lines = Vec::from_iter(text.lines().map(str::trim).filter(|it| !it.is_empty()));
             assert_eq!(write_blocks(&read_blocks(&text)), lines.join("\n"));
         }
+        let text = "1. a\n2. b\n| c | `d` |\n| e | f |";
+        assert_eq!((read_blocks(text).len(), write_blocks(&read_blocks(text))), (2, text.into()));
         assert!(read_inlines("a `b**` **c**").contains(&Inline::Strong("c".into())));
     }
 }

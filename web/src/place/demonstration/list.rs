@@ -166,9 +166,7 @@ impl List<'_> {
             Some(step) => Some(step.label())
                 .filter(|it| !it.is_empty())
                 .unwrap_or_else(|| say("Untitled").to_string()),
-            None if part.script.title.is_empty() && part.built_in.is_empty() => {
-                say("Your own part").to_string()
-            }
+
             None => part.title(),
         };
         let about = match step {

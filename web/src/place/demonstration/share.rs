@@ -103,8 +103,8 @@ pub(super) fn render_present_button(page: &ActivityHandle, editor: &Editor) -> H
 pub(super) fn render_menu(page: &ActivityHandle, editor: &Editor) -> Html {
     let is_empty = !has_slides(editor);
     let lesson = editor.draft.to_lesson();
-    let only_lessons =
-        lesson.is_none().then(|| say("Only for one recording whose questions have a right answer"));
+
+    let is_lesson = lesson.is_some();
     let id = lesson.as_ref().map(|it| it.id()).unwrap_or_default();
 
     let draft = Rc::clone(&editor.draft);
@@ -137,14 +137,17 @@ pub(super) fn render_menu(page: &ActivityHandle, editor: &Editor) -> Html {
                 { button("demonstration-file", say("Save as a file")).disabled(is_empty).on_click(save) }
             </div>
             <div class="menu-group">
-                { button("demonstration-assign", say("Assign it")).title(only_lessons.clone())
-                    .hidden(!page.state().session.params.course.is_empty()).disabled(save_lesson.is_none())
+                { button("demonstration-assign", say("Assign it"))
+                    .hidden(!page.state().session.params.course.is_empty()).disabled(!is_lesson)
                     .on_click(page.on_click(move |page| {
                         page.send(Link::Playground);
                         page.send(PageEvent::AssignDraft(id.clone()));
                     })) }
-                { button("demonstration-save", say("Save as a lesson")).title(only_lessons)
-                    .disabled(save_lesson.is_none()).on_click(save_lesson) }
+                { button("demonstration-save", say("Save as a lesson"))
+                    .disabled(!is_lesson).on_click(save_lesson) }
+                <p class="hint" hidden={is_lesson}>
+                    { say("Only for one recording whose questions have a right answer") }
+                </p>
             </div>
             <div class="menu-group">
                 { button("demonstration-discard", say("Delete the draft")).disabled(is_empty).on_click(discard) }

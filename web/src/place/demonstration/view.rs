@@ -217,10 +217,9 @@ fn render_notices(page: &ActivityHandle, editor: &Editor, state: &State) -> Html
     html! {
         <>
             <p class="callout" hidden={!(is_recording && can_record(state))} data-testid="demonstration-recording">
-                { say(
-                    "Recording. Each command, and each click in the diagram, becomes a step. \
-                     Click a step to edit its slides.",
-                ) }
+                <span>{ say("Recording. Each command, and each click in the diagram, becomes a step.") }</span>
+                { button("demonstration-done", say("Done")).hidden(editor.draft.steps().next().is_none())
+                    .on_click(on_click(page, EditorEvent::Select(editor.selected.unwrap_or_default()))) }
             </p>
             <p class="callout" hidden={!(is_playground && editor.is_detached)} data-testid="demonstration-detached">
                 <span>{ say("This cluster is not being recorded.") }</span>

@@ -34,7 +34,10 @@ pub(crate) fn format_position(slides: &Slides) -> String {
     match slides.index() {
         None => String::new(),
         Some(at) if parts == 1 => fill("{0} of {1}", &[&(at + 1), &count]),
-        Some(at) => fill("Part {0}: {1} of {2}", &[&(slides.place().part + 1), &(at + 1), &count]),
+        Some(at) => fill(
+            "Part {0}/{1}: {2} of {3}",
+            &[&(slides.place().part + 1), &parts, &(at + 1), &count],
+        ),
     }
 }
 

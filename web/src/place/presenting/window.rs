@@ -246,10 +246,10 @@ fn render_notes(page: &ActivityHandle, slides: &Slides) -> Html {
             <h3 {lang} data-testid="presenter-title">{ render_code_spans(&step.label()) }</h3>
             <div class="presenter-notes" data-testid="presenter-notes">
                 { section(say("Speaker notes"), &step.notes) }
+                { answer }
                 { section(say("Text"), &step.text) }
                 { section(say("Explanation"), &step.after) }
             </div>
-            { answer }
         </div>
     }
 }

@@ -150,14 +150,15 @@ fn Sheets(Props { page }: &Props) -> Html {
     );
 
     let slides = page.state().slides().cloned();
-    let steps = Vec::from_iter(
-        slides.iter().flat_map(|it| &it.deck).flat_map(|it| it.steps()).map(|it| it.0),
-    );
+    let parts =
+        slides.iter().flat_map(|it| &it.deck).map(|it| it.parts.len()).sum::<usize>().max(1);
     let is_done = *outcome == Some(Ok(()));
-    let reached = steps
-        .iter()
-        .filter(|step| is_done || slides.as_ref().is_some_and(|it| **step < it.place()))
-        .count();
+    let share = |it: &crate::activity::slides::Slides| {
+        Some(it.index()? as f64 / it.part()?.slides.len() as f64)
+    };
+    let reached = slides
+        .filter(|_| !is_done)
+        .map_or(parts as f64, |it| it.place().part as f64 + share(&it).unwrap_or(0.0));
     let number = sheets.len() + 1;
     let status = match &*outcome {
         Some(Err(reason)) => fill("Slide {0} could not be shown. {1}", &[&number, reason]),
@@ -175,7 +176,7 @@ fn Sheets(Props { page }: &Props) -> Html {
                 <p class={matches!(*outcome, Some(Err(_))).then_some("bad")} role="status" data-testid="slides-status">
                     { status }
                 </p>
-                <progress max={steps.len().max(1).to_string()} value={reached.to_string()} aria-hidden="true" />
+                <progress max={parts.to_string()} value={reached.to_string()} aria-hidden="true" />
                 { button("slides-print", say("Print")).class("primary").disabled(!is_done)
                     .on_click(|_| print_page()) }
             </Modal>

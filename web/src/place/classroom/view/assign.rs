@@ -286,7 +286,7 @@ fn render_settings(course: &Course, draft: &UseReducerHandle<Draft>) -> Html {
                     oninput={edit(|draft, input| draft.assignment.title = input.value())}
                 />
             </label>
-            <label class="field whole">
+            <label class="whole instructions">
                 { say("Instructions") }
                 <textarea
                     rows="2"

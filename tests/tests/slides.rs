@@ -97,7 +97,7 @@ fn a_demonstration_prints_every_slide_and_leaves_the_learners_work_as_it_was() {
 
     lab.call_cdp("Emulation.setEmulatedMedia", json!({"media": "print"}));
     let printed = lab.eval(
-        "const text = (slide) => atob(slide.querySelector('img').src.split(',')[1]);
+        "const text = (slide) => atob(slide.querySelector('img').src.split(',')[1]).replace(/<.*?>/gs, '');
          const slides = [...document.querySelectorAll('.slide')];
          return [slides.map((it) => it.querySelector('.slide-place').lastChild.textContent),
              text(slides[0]).includes('?') && text(slides[0]).includes('put bet three'),

@@ -247,6 +247,19 @@ fn links_and_results_of_version_1_stay_readable() {
 }
 
 #[test]
+fn a_link_with_instructions_and_drills_and_its_result_stay_readable() {
+    let link = include_str!("../../../../tests/stored/assignments/de4857af/assignment.txt");
+    let assignment = Assignment::from_code(link.split_once('=').unwrap().1).unwrap();
+    assert_eq!(assignment.instructions, "Do these before the break.\nAsk if stuck.");
+    assert_eq!(assignment.items, [Item::Drills("snapshots".into())]);
+
+    let file = include_str!("../../../../tests/stored/assignments/de4857af/result.txt");
+    let result = read_submissions(file).remove(0).unwrap();
+    assert_eq!(result.assignment, assignment.without_instructions());
+    assert_eq!(result.items[0].steps[0], ("1".into(), Outcome::Skipped));
+}
+
+#[test]
 fn links_and_results_with_a_puzzle_stay_readable() {
     let link = include_str!("../../../../tests/stored/assignments/552d11cd/assignment.txt");
     let result = include_str!("../../../../tests/stored/assignments/552d11cd/result.txt");

@@ -328,3 +328,24 @@ fn the_files_of_version_1_become_a_draft_again_unless_they_hold_more_than_a_draf
     files[1].1.extend(b"\n### hint\n\nWritten by hand.\n");
     assert_eq!(Part::from_files(&files), None);
 }
+
+#[test]
+fn a_class_of_version_2_is_read_from_its_link_and_with_its_image_from_its_file() {
+    let link = include_str!("../../../../../tests/stored/courses/de4857af/class.link");
+    let linked = Draft::from_link(link.trim()).expect("a whole link");
+    let names = Vec::from_iter(linked.parts.iter().map(|it| &*it.built_in));
+    assert_eq!(names, ["c1", "classic-election/scene", "", ""]);
+    assert_eq!(linked.parts[0].steps[0].sentences[0].1, "m5 politely asks: would you vote for me?");
+    assert_eq!(
+        commands(&linked.parts[3]),
+        ["etcdctl put colour blue", "lab kill m2", "etcdctl get colour"]
+    );
+    assert_eq!(Draft::from_link(&link[..link.len() / 2]), Err(DecodeProblem::Truncated));
+
+    let file = include_bytes!("../../../../../tests/stored/courses/de4857af/class.zip");
+    let mut saved = Draft::from_zip(file).expect("a whole file");
+    assert!(
+        saved.parts[0].steps.remove(1).image.is_some_and(|it| it.starts_with("data:image/png"))
+    );
+    assert_eq!(saved, linked);
+}

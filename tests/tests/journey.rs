@@ -19,8 +19,8 @@
 //!
 //! Checks, which wait:
 //! - `see`, `count`: elements. `has`, `shown`: test ids that are in the document, or visible.
-//! - `text`, `value`: a part of the elements' text or value. `checked`, `outcomes`, `answers`: all of
-//!   their states, `data-outcome`s, or counts and marks.
+//! - `text`, `value`: a part of the elements' text or value. `outcomes`, `answers`: all of their
+//!   `data-outcome`s, or counts and marks.
 //! - `members`, `seed`, `branch`: the cluster's state.
 //! - `progress FILE`: the stored progress has every line of the file.
 //! - `run COMMAND WORDS`: the command prints these words. `until` repeats it until it does.
@@ -183,7 +183,6 @@ impl<'t> Journey<'t> {
             }),
             "text" => until(&|| self.join_all(css, "it.textContent").contains(argument)),
             "value" => until(&|| self.join_all(css, "it.value").contains(argument)),
-            "checked" => until(&|| self.join_all(css, "it.checked") == argument),
             "outcomes" => until(&|| {
                 self.join_all(&format!("{css} [data-outcome]"), "it.dataset.outcome") == argument
             }),

@@ -21,7 +21,7 @@ function requireModule(name) {
   return modules.get(name);
 }
 
-// The exports of jq.wasm and why.wasm. They keep no state between requests, so checkpoints omit them.
+// The exports of jq.wasm, why.wasm and flags.wasm. They keep no state, so checkpoints omit them.
 const callees = new Map();
 
 /** @type {(name: string, request: Uint8Array) => Uint8Array | undefined} */

@@ -12,7 +12,7 @@ const SCENE: &str = "?scene=lost-quorum";
 const EMBEDDED: &str = "?seed=1&embed=full";
 
 /// A file, a visit that needs it, and a script that asks for it if the visit alone does not.
-const FILES: [(&str, &str, &str); 20] = [
+const FILES: [(&str, &str, &str); 21] = [
     ("jq.wasm", PLAIN, ""),
     ("ui.wasm", PLAIN, ""),
     ("lab.wasm", PLAIN, ""),
@@ -27,6 +27,7 @@ const FILES: [(&str, &str, &str); 20] = [
     ("shared.wasm", PLAIN, ""),
     ("inside.wasm", PLAIN, "document.querySelector('[data-testid=side-inside]').click()"),
     ("why.wasm", PLAIN, ""),
+    ("flags.wasm", PLAIN, ""),
     ("later.wasm", PLAIN, ""),
     ("embedded.css", EMBEDDED, ""),
     ("course.css", PLAIN, "etcdlabBoot.previewLessons()"),
@@ -39,7 +40,7 @@ const FILES: [(&str, &str, &str); 20] = [
 const COMMAND: &str = r#"
     await etcdlab.act({kind: 'run', until_ms: 60000});
     const line = etcdlab.exec('x=$(etcdctl version); echo "$x" | awk "END {print NR}" > n; sleep 1; ' +
-        'lab why leader > /dev/null && jq .+1 n');
+        'etcd --help | grep -q "first start" && lab why leader > /dev/null && jq .+1 n');
     await etcdlab.act({kind: 'run', until_ms: 62000});
     const {output} = await line;
     if (output !== '3\n') throw new Error(output);"#;

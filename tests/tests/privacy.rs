@@ -289,6 +289,7 @@ impl Visitor {
             ("uncompressed link", linked(link::encode_uncompressed(&own))),
             ("session file", format!("{:?}", file::decode(&file).session.expect("a session"))),
             ("script", script::export(&log, &[])),
+            ("notes", session_format::notes::export(&log)),
             ("demonstration", Draft::of_recording(draft).to_text()),
             (
                 "timeline",

@@ -105,6 +105,8 @@ fn a_reload_restores_branches_and_settings_and_a_new_visit_offers_them() {
     let file = download(&lab, "session-save");
     assert_eq!(lab.id("stored-resume").count(), 0, "resuming leaves no stale copy");
     assert!(download(&lab, "script-save").contains("\nlab kill m3\n"));
+    let notes = download(&lab, "notes-save");
+    assert!(notes.contains("Alice\n") && !notes.contains("lab kill"), "{notes}");
 
     // A file whose recorded result is wrong stands in for one from another build.
     let (start, rest) = file.split_once("Alice\t0:").unwrap();

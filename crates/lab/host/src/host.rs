@@ -11,6 +11,7 @@ use machine::Machine;
 use posix::{ByteString, Fd, Jq, Program, User, path};
 use proto::Profile;
 use tools::client_log::ClientLog;
+use tools::etcd::FlagTable;
 use why_data::{Answer, Inquiry};
 
 use crate::activity::ActivityLog;
@@ -27,8 +28,13 @@ const MACHINE_LOST_MESSAGE: &str =
 /// The exit status after SIGKILL.
 const KILLED_STATUS: i32 = 137;
 
-/// The signature of [`diagnosis::answer`].
-type Explainer = fn(&Inquiry) -> Answer;
+/// The parts of a host that the page loads on demand.
+#[derive(Clone, Copy)]
+pub struct Modules {
+    /// As [`diagnosis::answer`].
+    pub explain: fn(&Inquiry) -> Answer,
+    pub flag_table: FlagTable,
+}
 
 /// A console host. See [`HostInput`] and [`HostOutput`] for its inputs and outputs.
 pub struct Host {
@@ -38,7 +44,7 @@ pub struct Host {
     init: systemd::Init,
     observer: Rc<Observer>,
     client_log: Rc<ClientLog>,
-    explainer: Explainer,
+    modules: Modules,
     /// The calls of `lab why` that wait for a trial.
     inquiries: BTreeMap<u64, Inquiry>,
 }
@@ -51,17 +57,20 @@ impl Drop for Host {
 
 impl Host {
     pub fn new(options: HostOptions) -> Host {
-        Host::with_explainer(options, diagnosis::answer)
+        Host::with_modules(
+            options,
+            Modules { explain: diagnosis::answer, flag_table: FlagTable::LINKED },
+        )
     }
 
-    /// For builds that load the code of `lab why` on demand.
-    pub fn with_explainer(options: HostOptions, explainer: Explainer) -> Host {
+    pub fn with_modules(options: HostOptions, modules: Modules) -> Host {
         let activity = Rc::new(ActivityLog::default());
         let machine = build_machine(&options, &activity);
         tools::image::install(&machine);
         let kernel = machine.kernel();
         let observer = kernel.extensions().get_or_default::<Observer>();
         kernel.extensions().get_or_default::<tools::RejectedCertificates>();
+        kernel.extensions().add(Rc::new(modules.flag_table));
         observer.install_hooks(&*kernel);
         let init = systemd::Init::new(&machine);
         let consoles = Rc::new(Consoles::new(machine.clone(), activity, &options));
@@ -84,7 +93,7 @@ impl Host {
         let client_log = kernel.extensions().get_or_default::<ClientLog>();
         let inquiries = BTreeMap::new();
         let mut host =
-            Host { options, machine, consoles, init, observer, client_log, explainer, inquiries };
+            Host { options, machine, consoles, init, observer, client_log, modules, inquiries };
         #[cfg(feature = "kubernetes")]
         if host.options.has_kubernetes {
             for (path, text) in kubelet::FILES {
@@ -99,7 +108,7 @@ impl Host {
 
     /// Replaces the machine with an empty one. Unfinished commands on local consoles end as killed.
     fn lose_machine(&mut self) -> Vec<HostOutput> {
-        let next = Host::with_explainer(self.options.clone(), self.explainer);
+        let next = Host::with_modules(self.options.clone(), self.modules);
         let own = self.consoles.all().into_iter().filter(|(at, _)| *at < consoles::FIRST_LOGIN);
         let open: Vec<u64> = own.flat_map(|(_, console)| console.pending_execs()).collect();
         next.consoles.activity.continue_counts(&self.consoles.activity, &self.client_log);
@@ -183,7 +192,7 @@ impl Host {
     }
 
     fn explain(&mut self, call: u64, inquiry: Inquiry) {
-        match (self.explainer)(&inquiry) {
+        match (self.modules.explain)(&inquiry) {
             Answer::Done(result) => {
                 self.machine.deliver_input(HostInput::LabReply { call, result })
             }
@@ -338,7 +347,8 @@ impl actor::Console for Host {
         let files = kernel.files();
         let key_reply = key_reply.as_deref();
         let has_kubernetes = self.options.has_kubernetes;
-        let state = State { profile, names: &names, files, key_reply, has_kubernetes };
+        let flag_table = self.modules.flag_table;
+        let state = State { profile, names: &names, files, key_reply, flag_table, has_kubernetes };
         complete(&line, cursor, &state)
     }
 }

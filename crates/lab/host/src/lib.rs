@@ -33,6 +33,7 @@ mod upload;
 
 pub use actor::HostOptions;
 pub use bash::{lang, transcript};
-pub use host::Host;
+pub use host::{Host, Modules};
 pub use posix::Jq;
+pub use tools::etcd::FlagTable;
 pub use tools::etcd::{AutoCompaction, EtcdFlags, FlagError};

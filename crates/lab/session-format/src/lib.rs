@@ -1,4 +1,4 @@
-//! The stored formats of a session: [`link`]s, session [`mod@file`]s and exported [`script`]s.
+//! The stored formats of a session: [`link`]s, session [`mod@file`]s, and exported [`script`]s and [`notes`].
 //!
 //! A session can also become a [`demonstration`], which travels in a [`lesson_link`].
 //!
@@ -10,6 +10,7 @@ pub mod demonstration;
 pub mod file;
 pub mod lesson_link;
 pub mod link;
+pub mod notes;
 mod read;
 pub mod script;
 mod shell;

@@ -27,39 +27,51 @@ const EDITORS: [&str; 5] = ["vi", "vim", "view", "nano", "editor"];
 /// In the page these commands return at once, and the script's `sleep`s stand for the time after them.
 const WITHOUT_PAUSES: &str =
     "lab() { case $1 in run|step) ;; *) command lab \"$@\";; esac; }  # the sleeps keep the time\n";
+const SET_UP_BEGINS: &str =
+    "# The lab's set-up, which may destroy data. Never run it on a real machine.\n";
+const SET_UP_ENDS: &str = "# Your own commands.\n";
 const EDITED_FILE: &str = "/tmp/etcd-lab-edited";
 
 /// A command with everything that was typed into it.
 #[derive(Default)]
-struct Command {
+pub(crate) struct Command {
     /// The index of its first input.
-    input: u32,
+    pub(crate) input: u32,
     /// Empty for an action or a comment.
-    terminal: String,
-    text: String,
+    pub(crate) terminal: String,
+    pub(crate) text: String,
     start_us: Micros,
     /// `None` if it is still running, or waits for a continuation line.
-    end_us: Option<Micros>,
-    status: i32,
+    pub(crate) end_us: Option<Micros>,
+    pub(crate) status: i32,
     is_interrupted: bool,
     /// Ctrl-D has ended its input.
     has_end_of_input: bool,
-    stdin: String,
+    pub(crate) stdin: String,
     /// The last text that its editor saved under each name. An empty name is the file that it opened.
-    saves: Vec<(String, String)>,
+    pub(crate) saves: Vec<(String, String)>,
 }
 
 /// A shell in a terminal: the first one, or a login on top of it.
 #[derive(Default)]
-struct Shell {
+pub(crate) struct Shell {
     /// `None` on the first machine.
-    machine: Option<String>,
+    pub(crate) machine: Option<String>,
     /// The user that `su` or `sudo` has switched to.
-    user: Option<String>,
+    pub(crate) user: Option<String>,
     /// Earlier lines that changed its directory or variables, which each `ssh` must repeat.
     prelude: String,
     /// It is the script's own shell.
     is_main: bool,
+}
+
+impl Shell {
+    /// The shell with which a terminal opens.
+    pub(crate) fn of_terminal(terminal: &str, first_machine: &str) -> Shell {
+        let name = terminal.split(':').next().unwrap_or_default();
+        let machine = (name != FIRST_TERMINAL && name != first_machine).then(|| name.into());
+        Shell { machine, is_main: terminal == FIRST_TERMINAL, ..Shell::default() }
+    }
 }
 
 /// `log` needs the end times of a session that has run. `scenes` are the built-in ones.
@@ -72,8 +84,15 @@ pub fn export(log: &SessionLog, scenes: &[Scene]) -> String {
         script += WITHOUT_PAUSES;
     }
     let mut now_us = commands.first().map_or(log.end_us, |first| first.start_us);
+    let mut is_in_set_up = false;
     for entry in to_entries(log, &commands, Purpose::Script) {
         script += &sleep_command(now_us, entry.start_us);
+        let input = &log.inputs[entry.input as usize].what;
+        let is_set_up =
+            matches!(input, SessionInput::Opening { .. } | SessionInput::HiddenExec { .. });
+        if is_set_up != std::mem::replace(&mut is_in_set_up, is_set_up) {
+            script += if is_set_up { SET_UP_BEGINS } else { SET_UP_ENDS };
+        }
         script += &format!("{}\n", entry.text);
         now_us = now_us.max(if entry.is_background { entry.start_us } else { entry.end_us });
     }
@@ -131,13 +150,9 @@ fn to_entries(log: &SessionLog, commands: &[Command], purpose: Purpose) -> Vec<E
         let mut is_main = true;
         needs_subshells |= text.contains("cd ");
         if !command.terminal.is_empty() {
-            let shells = terminals.entry(&command.terminal).or_insert_with(|| {
-                let name = command.terminal.split(':').next().unwrap_or_default();
-                let machine =
-                    (name != FIRST_TERMINAL && name != first_machine).then(|| name.into());
-                let is_main = command.terminal == FIRST_TERMINAL;
-                vec![Shell { machine, is_main, ..Shell::default() }]
-            });
+            let shells = terminals
+                .entry(&command.terminal)
+                .or_insert_with(|| vec![Shell::of_terminal(&command.terminal, first_machine)]);
             // These programs do the same in every shell that is in the home directory.
             let is_local = shells.last().is_some_and(|it| {
                 it.machine.is_none() && it.user.is_none() && it.prelude.is_empty()
@@ -175,7 +190,7 @@ fn to_entries(log: &SessionLog, commands: &[Command], purpose: Purpose) -> Vec<E
 }
 
 /// Groups the inputs into commands.
-fn group_commands(log: &SessionLog) -> Vec<Command> {
+pub(crate) fn group_commands(log: &SessionLog) -> Vec<Command> {
     let first_machine = log.options.machines.first().map(|it| it.name.as_str());
     let mut commands: Vec<Command> = Vec::new();
     for (index, RecordedInput { time_us, what }) in (0..).zip(&log.inputs) {
@@ -302,13 +317,13 @@ impl Command {
     }
 }
 
-/// Wraps a command for the terminal's innermost shell. Returns `None` for a login or a logout.
-fn wrap_for_shell(shells: &mut Vec<Shell>, command: &Command, text: &str) -> Option<String> {
+/// Adds or removes a terminal's shell. Returns whether the command is a login or a logout.
+pub(crate) fn follow_login(shells: &mut Vec<Shell>, command: &Command) -> bool {
     let words: Vec<&str> = command.text.split_whitespace().collect();
-    let shell = shells.last_mut()?;
+    let Some(shell) = shells.last() else { return false };
     if let ["exit" | "logout"] | ["exit", _] = words[..] {
         shells.truncate((shells.len() - 1).max(1));
-        return None;
+        return true;
     }
     if let Some(login) = parse_login(&words).filter(|_| is_simple_command(&command.text)) {
         let is_main = shell.is_main;
@@ -323,8 +338,18 @@ fn wrap_for_shell(shells: &mut Vec<Shell>, command: &Command, text: &str) -> Opt
             }
         };
         shells.extend((command.status == 0).then_some(next));
+        return true;
+    }
+    false
+}
+
+/// Wraps a command for the terminal's innermost shell. Returns `None` for a login or a logout.
+fn wrap_for_shell(shells: &mut Vec<Shell>, command: &Command, text: &str) -> Option<String> {
+    if follow_login(shells, command) {
         return None;
     }
+    let words: Vec<&str> = command.text.split_whitespace().collect();
+    let shell = shells.last_mut()?;
     if shell.is_main || words.is_empty() || is_comment(text) {
         return Some(text.into());
     }

@@ -179,7 +179,7 @@ pub fn stand_ins(log: &SessionLog) -> Vec<StandIn<'_>> {
     found
 }
 
-fn is_stand_in(line: &str) -> bool {
+pub(crate) fn is_stand_in(line: &str) -> bool {
     let is_hash = |it: &str| it.len() == CHARACTERS && it.bytes().all(|it| ALPHABET.contains(&it));
     line.strip_prefix(PREFIX).is_some_and(is_hash)
 }

@@ -134,6 +134,7 @@ proptest! {
             prop_assert!(log.inputs.is_sorted_by_key(|input| input.time_us));
             prop_assert!(log.end_us <= TIME_MAX_US);
             session_format::script::export(&log, &[]);
+            session_format::notes::export(&log);
         }
     }
 

@@ -65,11 +65,12 @@ impl Size {
 pub type Sizes = BTreeMap<String, Size>;
 
 /// Files fetched once the cluster is running, or on first use.
-const ON_DEMAND: [&str; 20] = [
+const ON_DEMAND: [&str; 21] = [
     "attached.js",
     "cheats.tsv",
     "console.js",
     "console.wasm",
+    "flags.wasm",
     "font-licence.txt",
     "inside.wasm",
     "inspect-worker.js",

@@ -43,14 +43,20 @@ pub(crate) fn read_file(path: impl AsRef<Path>, bytes_max: usize) -> Result<Vec<
 
 /// Reads and decodes a file, or standard input for `None`.
 pub(crate) fn read_text(path: Option<&Path>) -> Result<String> {
+    read_text_up_to(path, TEXT_BYTES_MAX)
+}
+
+pub(crate) fn read_text_up_to(path: Option<&Path>, bytes_max: usize) -> Result<String> {
     let name = path.map_or("standard input".into(), |path| path.display().to_string());
     let bytes = match path {
-        Some(path) => read_file(path, TEXT_BYTES_MAX),
-        None => read_bounded(&name, std::io::stdin(), TEXT_BYTES_MAX),
+        Some(path) => read_file(path, bytes_max),
+        None => read_bounded(&name, std::io::stdin(), bytes_max),
     };
     primitives::text::decode(&bytes?).map_err(|cause| Error::new(NotText { name, cause }))
 }
 
 fn too_large_error(name: &str, bytes_max: usize) -> Error {
-    anyhow!("{name}: the file is larger than the limit of {} MiB", bytes_max >> 20)
+    let (size, unit) =
+        if bytes_max < 1 << 20 { (bytes_max >> 10, "KiB") } else { (bytes_max >> 20, "MiB") };
+    anyhow!("{name}: the file is larger than the limit of {size} {unit}")
 }

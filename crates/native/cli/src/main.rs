@@ -11,6 +11,7 @@ mod bench;
 mod conform;
 mod ctl;
 mod drills;
+mod explain;
 mod explore;
 mod input;
 mod inspect;
@@ -83,6 +84,9 @@ enum Command {
     /// Run the lab's shell, interactively or with a script
     #[command(after_help = sh::EXAMPLES)]
     Sh(sh::Args),
+    /// Run your own etcd unit, manifest or command, and explain each line
+    #[command(after_help = explain::EXAMPLES)]
+    Explain(explain::Args),
     /// Run one session and print a hash of all its events
     #[command(after_help = trace::EXAMPLES)]
     Trace(trace::Args),
@@ -186,6 +190,7 @@ fn run(command: &Command) -> Result<u8> {
     match command {
         Command::Serve(args) => serve::run(args),
         Command::Sh(args) => sh::run(args),
+        Command::Explain(args) => explain::run(args),
         Command::Trace(args) => trace::run(args),
         Command::Sim(args) => sim::run(args),
         Command::Conform(args) => conform::run(args),

@@ -1,14 +1,17 @@
-//! Generates the tables of lessons and scenes in `docs/` from `lessons/`.
+//! Generates the tables of lessons, scenes and flags in `docs/`.
 //!
 //! `UPDATE_EXPECT=1 cargo test -p publish --test docs` rewrites stale tables.
 
 use std::path::Path;
 
 use expect_test::expect_file;
+use flag_table::Program;
 use lesson_data::{Inline, LessonCard, LessonIndex, Scene};
 
 /// The track that `docs/teaching.md` lists separately.
 const DEMONSTRATIONS: &str = "class";
+/// 3.3 to 3.7.
+const RELEASES: usize = 5;
 
 #[test]
 fn the_docs_list_every_lesson_and_scene() {
@@ -22,6 +25,35 @@ fn the_docs_list_every_lesson_and_scene() {
     let groups = ["Raft scenes", "machine scenes", "Kubernetes scenes"];
     let tables = groups.map(|group| (group, scene_table(index, group)));
     check_page(&root.join("docs/scenes.md"), &tables);
+}
+
+#[test]
+fn the_docs_list_every_flag() {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs/flags.md");
+    check_page(&path, &Program::ALL.map(|program| (program.name(), flag_table(program))));
+}
+
+fn flag_table(program: Program) -> String {
+    let mut table = String::from("| Flag | Default | Meaning |\n|---|---|---|\n");
+    for flag in flag_table::parse(flag_table::TEXT, program) {
+        let code = |text: &str| if text.is_empty() { "none".into() } else { format!("`{text}`") };
+        let older = flag.older_default().map(|(last, it)| format!("; up to {last} {}", code(it)));
+        let default = code(flag.default) + &older.unwrap_or_default();
+
+        let mut meaning = flag.meaning.to_string();
+        meaning.extend(flag.mistake.map(|it| format!(" **Common mistake:** {it}")));
+        match flag.config_key().filter(|_| program == Program::Etcd) {
+            Some(key) if key != flag.name => meaning += &format!(" Key: `{key}`."),
+            None if program == Program::Etcd => meaning += " It has no key.",
+            _ => {}
+        }
+        let releases = flag.releases();
+        if (1..RELEASES).contains(&releases.len()) {
+            meaning += &format!(" Only in {}.", releases.join(", "));
+        }
+        table += &row(&[&format!("`--{}`", flag.name), &default, &meaning]);
+    }
+    table
 }
 
 /// Expects each table between the marker comments with its name.

@@ -75,7 +75,7 @@ pub struct Module {
 }
 
 /// Every module, in the order in which `cargo xtask serve` compiles them.
-pub const MODULES: [Module; 9] = [
+pub const MODULES: [Module; 10] = [
     Module {
         file: "lab.wasm",
         package: "lab-wasm",
@@ -103,7 +103,13 @@ pub const MODULES: [Module; 9] = [
         glue: Some(Glue::Factory),
         request_timeout: Some(Duration::from_secs(600)),
     },
-    // The whole cluster waits for these two, so the page gets an error that it can show.
+    // The whole cluster waits for these three, so the page gets an error that it can show.
+    Module {
+        file: "flags.wasm",
+        package: "flags-wasm",
+        glue: None,
+        request_timeout: Some(Duration::ZERO),
+    },
     Module {
         file: "why.wasm",
         package: "why-wasm",
@@ -139,7 +145,7 @@ pub(crate) const OPTIMISED_BUILDS: [&[&str]; 4] = [
     &["ui", "course-wasm", "why-wasm"],
     &["lab-wasm", "kube-wasm"],
     &["console-wasm", "inspect-wasm", "runbook-wasm"],
-    &["jq-wasm"],
+    &["jq-wasm", "flags-wasm"],
 ];
 
 /// The scratch file in which the bundler records the sizes of a release build's parts. Its

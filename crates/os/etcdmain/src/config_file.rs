@@ -150,6 +150,7 @@ fn nested_flag(release: Release, block: &str, key: &str) -> &'static str {
     match (block, key, security) {
         ("client-transport-security", _, Some((_, flag, _))) => flag,
         ("peer-transport-security", _, Some((.., flag))) => flag,
+        ("socket-options", "reuse-address", _) => "socket-reuse-address",
         ("socket-options", "reuse-port", _) => "socket-reuse-port",
         ("discovery-config", "endpoints", _) => "discovery-endpoints",
         _ => "",
@@ -334,6 +335,28 @@ mod tests {
             ),
         ] {
             assert_eq!(error_message(text), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn the_table_of_flags_names_the_key_that_sets_each() {
+        let flags = flag_table::parse(flag_table::TEXT, flag_table::Program::Etcd);
+        // The lab has no discovery, and so does not read its nested settings.
+        for flag in flags.iter().filter(|it| !it.name.starts_with("discovery-")) {
+            let minor = flag.releases().pop().expect("a release");
+            let release = Release::latest(Profile::parse(&minor).expect("a release"));
+            let own = table::find_flag(release, flag.name).expect("a flag");
+            let value = match (flag.name, go_type(release.profile, own)) {
+                ("initial-cluster-state", _) => "new",
+                ("feature-gates", _) => "AllAlpha=true",
+                (_, "bool") => "true",
+                (_, "string") => "http://a:1",
+                (_, "[]string") => "[a]",
+                _ => "1",
+            };
+            let key = flag.config_key().unwrap_or(flag.name).replace('.', ":\n  ");
+            let values = read(release, format!("{key}: {value}").as_bytes()).expect(flag.name);
+            assert_eq!(values.contains_key(flag.name), flag.config_key().is_some(), "{key}");
         }
     }
 

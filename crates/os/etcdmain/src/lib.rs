@@ -9,7 +9,7 @@
 //! `raw_flags` reads flags, variables and the configuration file, `flags` validates them, `options`
 //! and `tls` interpret groups of them, and `table` lists every flag of every release.
 //!
-//! Left out: `gateway`, `grpc-proxy`, discovery and the full `--help` text.
+//! Left out: `gateway`, `grpc-proxy` and discovery.
 
 mod config_file;
 mod flags;

@@ -3,10 +3,10 @@
 use posix::Exit;
 use proto::{Profile, Release};
 
-use crate::flags::{EtcdFlags, FlagError, flag_names};
+use crate::flags::{EtcdFlags, FlagError};
 use crate::log::Log;
 use crate::system::System;
-use crate::tls;
+use crate::{table, tls};
 
 /// Reads the arguments after the program's name and the environment, and opens the log.
 ///
@@ -59,7 +59,9 @@ async fn report_flag_error(system: &dyn System, error: FlagError) -> Result<i32,
         system.on_invalid_flags(&text);
     }
     match error {
-        FlagError::Help => system.print(false, format_usage(release.profile)).await.map(|()| 0),
+        FlagError::Help => {
+            system.print(false, format_usage(release, &system.flag_table())).await.map(|()| 0)
+        }
         FlagError::Version => system.print(false, format_version(release)).await.map(|()| 0),
         FlagError::Syntax(text) => system.print(true, format!("{text}\n{USAGE}")).await.map(|()| 2),
         FlagError::Config(text) => log.invalid_config(&text, false).await.map(|()| 1),
@@ -94,13 +96,17 @@ Usage:
 
 ";
 
-/// The usage text, listing every flag of the release.
-fn format_usage(profile: Profile) -> String {
-    let flag = |(name, is_switch): (&str, bool)| {
-        if is_switch { format!("  --{name}\n") } else { format!("  --{name} VALUE\n") }
-    };
-    let flags: String = flag_names(profile).map(flag).collect();
-    format!("{USAGE}Flags:\n\n{flags}\n")
+/// The usage text, with the default and the meaning of every flag of the release.
+fn format_usage(release: Release, flag_table: &str) -> String {
+    let mut usage = format!("{USAGE}Flags:\n\n");
+    for flag in flag_table::parse(flag_table, flag_table::Program::Etcd) {
+        if table::find_flag(release, flag.name).is_some() {
+            let default = flag.default_in(release.profile.minor_version());
+            usage +=
+                &format!("  --{} '{default}'\n    {}\n", flag.name, flag.meaning.replace('`', "'"));
+        }
+    }
+    usage + "\n"
 }
 
 fn format_version(release: Release) -> String {

@@ -28,6 +28,10 @@ pub trait System {
     fn files(&self) -> &dyn Files;
     /// The absolute form of a path.
     fn absolute_path(&self, path: &str) -> String;
+    /// The text of the table of flags, which the page fetches only when it is needed.
+    fn flag_table(&self) -> String {
+        flag_table::TEXT.into()
+    }
     /// The address of `localhost`, the only host name that a listen URL may have.
     fn localhost(&self) -> Ipv4Addr {
         Ipv4Addr::LOCALHOST

@@ -1,6 +1,7 @@
 //! Every flag of `etcd`, the releases that accept it, and how the lab handles it.
 //!
-//! `docs/etcd-server.md` gives the reason for each flag that is not obeyed.
+//! `docs/etcd-server.md` gives the reason for each flag that is not obeyed. Crate `flag-table` has the
+//! flags' meanings and defaults.
 
 use proto::{Profile, Release};
 
@@ -147,6 +148,7 @@ const FLAGS: &[(&str, Kind, &str, Effect)] = &[
     ("enable-log-rotation", Kind::Bool, "567", UNSUPPORTED),
     ("enable-pprof", Kind::Bool, "34567", UNSUPPORTED),
     ("enable-v2", Kind::Bool, "345", IMPLEMENTED),
+    ("experimental-backend-bbolt-freelist-type", Kind::Text, "4", NO_EFFECT),
     ("experimental-bootstrap-defrag-threshold-megabytes", Kind::Unsigned, "56", IMPLEMENTED),
     ("experimental-compact-hash-check-enabled", Kind::Bool, "6", IMPLEMENTED),
     ("experimental-compact-hash-check-time", Kind::Duration, "6", IMPLEMENTED),
@@ -344,18 +346,28 @@ mod tests {
         }
     }
 
+    /// That table is itself compared with the real programs.
     #[test]
-    fn each_release_has_as_many_flags_as_upstream() {
-        // The counts come from `fs.*Var` in each release's `etcdmain/config.go` and
-        // `embed/config.go`, and from the flags that real binaries accept.
-        let count = |profile: Profile| {
-            all_flags().filter(|flag| flag.is_in_release(profile.release())).count()
-        };
-        assert_eq!(Profile::ALL.map(count), [68, 85, 101, 138, 113]);
-        let names: Vec<&str> = all_flags().map(|flag| flag.name).collect();
-        let mut sorted = names.clone();
-        sorted.sort_unstable();
-        sorted.dedup();
-        assert_eq!(names, sorted, "in order, and each once");
+    fn each_release_has_the_flags_that_the_table_of_flags_gives_it() {
+        use etcdctl::outline::{Api, completion_context};
+        use flag_table::Program;
+
+        for profile in Profile::ALL {
+            let listed = |program| {
+                let mut flags = flag_table::parse(flag_table::TEXT, program);
+                flags.retain(|it| it.releases().iter().any(|it| it == profile.minor_version()));
+                let mut names = Vec::from_iter(flags.iter().map(|it| it.name));
+                names.sort_unstable();
+                names
+            };
+            let own = all_flags().filter(|flag| flag.is_in_release(profile.release()));
+            assert_eq!(Vec::from_iter(own.map(|it| it.name)), listed(Program::Etcd), "{profile:?}");
+
+            let globals = completion_context(profile, Api::V3, &[]).expect("the root").flags;
+            let mut own =
+                Vec::from_iter(globals.iter().map(|it| it.name).filter(|it| *it != "help"));
+            own.sort_unstable();
+            assert_eq!(own, listed(Program::Etcdctl), "{profile:?}");
+        }
     }
 }

@@ -45,8 +45,8 @@ fn reply(bytes: Vec<u8>) {
 // A global, because a checkpoint copies this instance's memory, which must hold no JavaScript object.
 #[wasm_bindgen]
 extern "C" {
-    /// Passes an encoded request to `jq.wasm` or `why.wasm`. It is pure and synchronous. `None` after
-    /// a trap.
+    /// Passes an encoded request to `jq.wasm`, `why.wasm` or `flags.wasm`. It is pure and synchronous.
+    /// `None` after a trap.
     #[wasm_bindgen(js_name = etcdlabCall)]
     fn call_module(name: &str, request: &[u8]) -> Option<Vec<u8>>;
 }
@@ -59,11 +59,15 @@ pub fn console_init(options: &[u8]) {
     console_error_panic_hook::set_once();
     let options: HostOptions =
         primitives::decode(options).expect("the lab of this very build wrote it");
-    let mut host = Host::with_explainer(options, |inquiry| {
+    let explain = |inquiry: &why_data::Inquiry| {
         let reply = call_module("why", &primitives::encode(inquiry));
         let answer = reply.and_then(|bytes| primitives::decode(&bytes).ok());
         answer.unwrap_or_else(|| Answer::Done(Err("the explanation has failed".into())))
+    };
+    let flag_table = host::FlagTable(|| {
+        call_module("flags", &[]).and_then(|it| primitives::decode(&it).ok()).unwrap_or_default()
     });
+    let mut host = Host::with_modules(options, host::Modules { explain, flag_table });
     host.set_jq(std::rc::Rc::new(move |request| {
         primitives::decode(&call_module("jq", &primitives::encode(request)).ok_or(JQ_TRAPPED)?)
     }));

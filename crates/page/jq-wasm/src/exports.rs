@@ -1,4 +1,5 @@
-//! The exports of a module that is one pure function, `crate::run`. `why.wasm` has them too.
+//! The exports of a module that is one pure function, `crate::run`. `why.wasm` and `flags.wasm`
+//! have them too.
 //!
 //! Such a module imports nothing and needs no generated bindings. `web/machines.js` writes a request
 //! to the address that [`call_input`] returns, calls [`call_run`] and reads the answer at

@@ -1,4 +1,4 @@
-//! Suspends the conductor while a machine waits for `tools.wasm`, `jq.wasm` or `why.wasm`.
+//! Suspends the conductor while a machine waits for a module, such as `tools.wasm` or `jq.wasm`.
 //!
 //! `web/machines.js` abandons a call that needs a missing module, and undoes it. Nothing else happens
 //! until the conductor has repeated that call, so the run is the same as without the wait.

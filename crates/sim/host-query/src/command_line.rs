@@ -82,6 +82,36 @@ pub fn etcdctl_calls(line: &str) -> Vec<Vec<String>> {
         .collect()
 }
 
+/// The programs that a line runs, also through `sudo` and `ssh`, after the keywords in front of them.
+pub fn programs(line: &str) -> Vec<String> {
+    find_programs(line, NESTING_MAX)
+}
+
+fn find_programs(line: &str, depth_left: usize) -> Vec<String> {
+    let mut found = Vec::new();
+    let Some(depth_left) = depth_left.checked_sub(1) else { return found };
+    let Line { commands, substitutions } = split(line);
+    for words in commands {
+        let mut words =
+            words.into_iter().map(|it| it.value).filter(|it| !it.contains('=') || it.contains(' '));
+        while let Some(word) = words.next() {
+            let is_prefix = ["sudo", "do", "then", "else", "{", "!"].contains(&word.as_str());
+            if word == "ssh" {
+                found.extend(find_programs(
+                    &Vec::from_iter(words.by_ref().skip(1)).join(" "),
+                    depth_left,
+                ));
+            }
+            found.push(word);
+            if !is_prefix {
+                break;
+            }
+        }
+    }
+    found.extend(substitutions.into_iter().flat_map(|it| find_programs(&line[it], depth_left)));
+    found
+}
+
 /// The parts of a line between its semicolons, each with the words of its first command.
 pub fn split_sequence(line: &str) -> Vec<(&str, Vec<String>)> {
     let mut parts = Vec::new();

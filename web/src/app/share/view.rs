@@ -1,4 +1,4 @@
-//! The Share dialog: links, the session file and the script export.
+//! The Share dialog: links, the session file, the script and the notes.
 
 use super::open::explain_problem;
 use super::{Source, link_to_moment, open_session, session_until_now, whole_session};
@@ -15,7 +15,7 @@ use crate::widgets::modal::Modal;
 use crate::widgets::text::group_digits;
 use session_format::file::UploadPolicy;
 use session_format::link::SAFE_LENGTH;
-use session_format::{DecodeProblem, Limit, file, script};
+use session_format::{DecodeProblem, Limit, file, notes, script};
 use session_input::SessionInput;
 use std::rc::Rc;
 use web_sys::HtmlInputElement;
@@ -161,7 +161,10 @@ fn Sections(props: &Props) -> Html {
             <section>
                 <h3>{ say("Files") }</h3>
                 <p class="hint">
-                    { say("A session file holds all branches. A script runs this branch's commands in etcd-lab sh.") }
+                    { say(
+                        "A session file holds all branches. A script runs this branch in etcd-lab sh. \
+                         Notes list your successful commands for a real machine.",
+                    ) }
                 </p>
                 <label class="share-uploads" hidden={!snapshot.has_uploads}>
                     <input ref={includes_uploads} type="checkbox" data-testid="share-uploads" />
@@ -176,6 +179,8 @@ fn Sections(props: &Props) -> Html {
                     </label>
                     { button("script-save", say("Export as script"))
                         .on_click(controller.on_click(export_script)) }
+                    { button("notes-save", say("Export notes"))
+                        .on_click(controller.on_click(export_notes)) }
                 </div>
             </section>
         </>
@@ -186,6 +191,11 @@ fn export_script(controller: &Rc<Controller>) {
     let log = session_until_now(controller).log_until_moment();
     let index = controller.state().page.library.known_index().unwrap_or_default();
     download(script::FILE_NAME, script::export(&log, &index.scenes).as_bytes());
+}
+
+fn export_notes(controller: &Rc<Controller>) {
+    let log = session_until_now(controller).log_until_moment();
+    download(notes::FILE_NAME, notes::export(&log).as_bytes());
 }
 
 fn open_file(controller: &Rc<Controller>, event: &Event) {

@@ -110,7 +110,14 @@ impl<'m> Route<'m, '_> {
             return Vec::new();
         }
 
-        match machine.service(self.server_name()) {
+        // Of several members on one machine, the client means the one with its port.
+        let is_meant = |it: &Program<'_>| {
+            it.name == self.server_name()
+                && it.is_running()
+                && it.run.served_as.is_some()
+                && is_known(*it)
+        };
+        match machine.runs().find(is_meant).or_else(|| machine.service(self.server_name())) {
             Some(server) if server.is_running() => self.explain_other_address(server, target),
             Some(server) => self.explain_stopped(server, target),
             // The members that the lab runs itself have no process, and the world's faults tell of them.

@@ -34,6 +34,7 @@ pub(crate) struct State<'a> {
     pub(crate) names: &'a ShellSnapshot,
     pub(crate) files: &'a dyn Files,
     pub(crate) key_reply: Option<&'a KeyReply>,
+    pub(crate) flag_table: tools::etcd::FlagTable,
     /// Whether the Kubernetes programs are installed.
     #[cfg_attr(
         not(feature = "kubernetes"),

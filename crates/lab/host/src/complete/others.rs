@@ -226,10 +226,18 @@ pub(super) fn complete_etcd(
         return offers;
     }
     // Go accepts one dash or two. Candidates always have two.
+    let table = state.flag_table.0();
+    let table = flag_table::parse(&table, flag_table::Program::Etcd);
     for (name, is_switch) in flag_names(state.profile) {
+        let meaning = table.iter().find(|it| it.name == name).map_or("", |it| it.meaning);
         let end = if is_switch { Suffix::Space } else { Suffix::Open };
         let value = if is_switch { format!("--{name}") } else { format!("--{name}=") };
-        offers.add_labelled(&value, &format!("--{name}"), "", end);
+        offers.add_labelled(
+            &value,
+            &format!("--{name}"),
+            Sentence::verbatim(&meaning.replace('`', "")),
+            end,
+        );
     }
     offers
 }

@@ -129,8 +129,14 @@ fn check_completion(line: &str, cursor: u32, profile: Profile) {
     kernel.make_dirs(b"/root/dir/sub", User::ROOT).expect("room");
     let names = ShellSnapshot::for_tests("/root", &[("HOME", "/root"), ("X", "a b")]);
     let has_kubernetes = cfg!(feature = "kubernetes");
-    let state =
-        State { profile, names: &names, files: kernel.files(), key_reply: None, has_kubernetes };
+    let state = State {
+        profile,
+        names: &names,
+        files: kernel.files(),
+        key_reply: None,
+        flag_table: crate::FlagTable::LINKED,
+        has_kubernetes,
+    };
     let mut answer = complete(line, cursor, &state);
     if let HostReply::Need(look) = &answer {
         let key_reply = fake_key_reply(look);

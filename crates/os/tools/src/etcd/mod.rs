@@ -22,6 +22,15 @@ use posix::{Exit, FailureKind, Note, Process, SIGINT, SIGKILL, SignalHandler, To
 use directory::Directories;
 use system::ProcessSystem;
 
+/// A machine's way to the text of crate `flag-table`, which the page fetches on first use.
+#[derive(Clone, Copy)]
+pub struct FlagTable(pub fn() -> String);
+
+impl FlagTable {
+    /// For builds that contain the table.
+    pub const LINKED: FlagTable = FlagTable(|| flag_table::TEXT.into());
+}
+
 /// How long etcd waits for the database lock before logging that it is waiting.
 const LOCK_WARNING_US: u64 = 10_000_000;
 

@@ -25,6 +25,14 @@ impl System for ProcessSystem<'_> {
         Host::Simulated
     }
 
+    fn flag_table(&self) -> String {
+        self.process
+            .kernel
+            .extensions()
+            .get::<super::FlagTable>()
+            .map_or_else(String::new, |it| it.0())
+    }
+
     fn on_shadowed_variable(&self, name: &str) {
         self.process.report(posix::Outcome::ShadowedVariable(name.into()));
     }

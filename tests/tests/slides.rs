@@ -262,6 +262,9 @@ impl Presentation {
                     slides.iter().filter_map(|it| Some(it[0].rsplit_once('.')?.0)),
                 );
                 assert!(steps.len() >= *step_count, "{slides:#?}");
+                let place = shown_slide(lab).0;
+                lab.reload();
+                assert_eq!(shown_slide(lab).0, place, "after a reload");
                 (slides, None)
             }
             Self::Class(id, parts) => {

@@ -150,7 +150,7 @@ impl SlidesLink {
             (Source::Story(id), Some(Entry::Number(at))) => {
                 format!("?story={}{rest}", story_link(id, *at))
             }
-            (Source::Story(id), _) => format!("?story={}{rest}", story_link(id, 0)),
+            (Source::Story(id), _) => format!("?story={}{place}{rest}", story_link(id, 0)),
             (Source::Lesson(id), _) => format!("?lesson={id}&present{place}{rest}"),
             (Source::Classic(name), _) => format!("?puzzle={CLASSIC_PUZZLE}{name}{place}{rest}"),
             (Source::Class(id), _) => format!("?class={id}{place}{rest}"),
@@ -196,6 +196,7 @@ fn find_slides(params: &mut Params, fragment: &str, place: Option<&str>) {
         .map(|it| it.parse::<usize>().ok()?.checked_sub(1));
     if let [Some(part), Some(step), Some(slide)] = Vec::from_iter(numbers)[..] {
         link.place = SlidePlace { part, step, slide };
+        link.entry.take_if(|it| matches!(it, Entry::Number(_)));
     }
 }
 
@@ -462,6 +463,7 @@ mod tests {
             "?lesson=c1&present&slide=1.2.3",
             "?lesson=c1&present&step=back",
             "?class=raft&slide=4.1.2",
+            "?story=registry&slide=1.2.2",
             "?class=draft-17",
             "?class=link&slide=2.1.1&language=de#c=AQ",
             "?puzzle=logs-classic-figure-8&slide=1.3.1",

@@ -63,7 +63,7 @@ pub(super) fn StorySquares(props: &Props) -> Html {
                 </svg>
                 <p hidden={props.is_set_up}>{ say("Setting up the cluster\u{2026}") }</p>
             </div>
-            <p class="story-command">
+            <p class="story-command" data-figure="">
                 <code translate="no">{ line.as_deref().map(render_command_line) }</code>
                 if changes.is_empty() && line.is_none() {
                     <span>{ say("Pale: Kubernetes' own namespaces") }</span>

@@ -31,6 +31,10 @@ pub(crate) fn page_url(controller: &Controller) -> String {
     if section.is_some() {
         params.options.profile.clone_from(&controller.state().page.drill_release);
     }
+    // A story's own address names only a step, which has several slides.
+    if let Some(link) = params.slides.as_mut().filter(|_| controller.state().page.is_presenting) {
+        link.entry.take_if(|it| matches!(it, params::Entry::Number(_)));
+    }
     with_lessons(&params, format!("{}{}", page_address(), params::to_query_string(&params)))
 }
 

@@ -92,11 +92,11 @@ fn render_link(link: &str) -> Html {
 
 /// A browser would also break a line after each hyphen of a flag.
 fn render_words_of(line: &str) -> Html {
-    let word = |word: &str| match word.trim_end() {
-        own if own.contains(['-', '/']) => {
-            html! { <><span class="word">{ own }</span>{ &word[own.len()..] }</> }
+    let word = |word: &str| {
+        let own = word.trim_end();
+        html! {
+            <><span class={classes!(own.contains(['-', '/']).then_some("word"))}>{ own }</span>{ &word[own.len()..] }</>
         }
-        _ => html! { { word } },
     };
     line.split_inclusive(' ').map(word).collect()
 }
@@ -250,6 +250,7 @@ fn Answers(
         let count = hands.get(at).copied().unwrap_or(0);
         let is_right = *is_revealed && at == usize::from(question.correct_option);
         let class = if is_right { Some("right") } else { is_revealed.then_some("other") };
+        let class = classes!(class, (count == 0).then_some("uncounted"));
         let setter = counted.setter();
         html! {
             <li>

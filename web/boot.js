@@ -339,12 +339,27 @@ function previewLessons(entries) {
   return loadScript('./course-preview.js').then((preview) => preview.open(entries));
 }
 
+const LOADING_VIEW = '.inside-download';
+
+// Repeats a drop once the view that may want its files has loaded.
+/** @type {(event: DragEvent) => Promise<void>} */
+async function dropLater(event) {
+  event.preventDefault();
+  event.stopPropagation();
+  const dataTransfer = new DataTransfer();
+  for (const file of event.dataTransfer.files) dataTransfer.items.add(file);
+  do await new Promise((resolve) => setTimeout(resolve, 50));
+  while (document.querySelector(LOADING_VIEW));
+  document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+}
+
 // Takes a folder or a zip file that is dropped where nothing else wants it.
 function acceptLessons(event) {
   const items = [...(event.dataTransfer?.items ?? [])].filter(({ kind }) => kind === 'file');
   if (!items.length || event.target.closest?.('.console, dialog, input')) return;
   if (event.type === 'dragover') return event.preventDefault();
   const entries = items.map((item) => item.webkitGetAsEntry() ?? item.getAsFile());
+  if (document.querySelector(LOADING_VIEW) && !entries.some((entry) => entry.isDirectory)) return dropLater(event);
   // The Teach page reads zip files of results, and passes on those with lessons.
   const names = document.querySelector('[data-takes-results=true]') ? /\.toml$/i : /\.(toml|zip)$/i;
   if (!entries.some((entry) => entry.isDirectory || names.test(entry.name))) return;

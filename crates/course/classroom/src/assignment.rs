@@ -75,9 +75,10 @@ impl Assignment {
     /// The value of the URL parameter `assignment`.
     pub fn to_code(&self) -> String {
         // The code is also a key of the learner's storage, so its version must not rise needlessly.
-        let code = match self.instructions.is_empty() && !self.has_drills() {
-            true => envelope::encode(1, self),
-            false => envelope::encode(2, &(self, &self.instructions)),
+        let code = if self.instructions.is_empty() && !self.has_drills() {
+            envelope::encode(1, self)
+        } else {
+            envelope::encode(2, &(self, &self.instructions))
         };
         code.to_ascii_lowercase()
     }

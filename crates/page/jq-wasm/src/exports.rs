@@ -26,9 +26,8 @@ pub extern "C" fn call_input(bytes: usize) -> *mut u8 {
 /// Runs the request in that buffer and returns the length of the answer.
 #[unsafe(no_mangle)]
 pub extern "C" fn call_run() -> usize {
-    let request =
-        primitives::decode(&INPUT.take()).expect("the console of this very build wrote it");
-    let answer = primitives::encode(&crate::run(request));
+    let answer = primitives::decode(&INPUT.take()).map(crate::run);
+    let answer = primitives::encode(&answer.expect("the console of this very build wrote it"));
     let bytes = answer.len();
     OUTPUT.set(answer);
     bytes

@@ -214,9 +214,10 @@ fn list_commands(step: &Step, record: &Record, first: Slide, is_first: bool) -> 
         Slide { moment, output, has_picture, ..plain.clone() }
     };
     let question = |moment, page: Option<&Page>| {
-        let output = match has_diagram {
-            true => page.filter(|it| it.rows <= STRIP_ROWS_MAX).cloned(),
-            false => page.and_then(|it| it.fitted(BESIDE_QUESTION_PERCENT)),
+        let output = if has_diagram {
+            page.filter(|it| it.rows <= STRIP_ROWS_MAX).cloned()
+        } else {
+            page.and_then(|it| it.fitted(BESIDE_QUESTION_PERCENT))
         };
         Slide { moment, output, has_question: true, has_picture: has_diagram, ..plain.clone() }
     };
@@ -251,9 +252,10 @@ fn list_commands(step: &Step, record: &Record, first: Slide, is_first: bool) -> 
     let is_replayed = !told.is_empty();
     // A picture of the outcome would give the replay's end away.
     let is_beside = !(is_replayed && matches!(description.told, Told::Replay(_)));
-    slides.extend(pages.iter().map(|page| match is_beside {
-        true => output(page, record.span.end),
-        false => {
+    slides.extend(pages.iter().map(|page| {
+        if is_beside {
+            output(page, record.span.end)
+        } else {
             Slide { has_picture: false, output: page.fitted(100), ..output(page, record.span.end) }
         }
     }));

@@ -26,6 +26,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use store_report::PairView;
 
+type PartAndStep = (usize, usize);
+
 /// In `sessionStorage`: the key of the draft that the editor has open, or what is to become one.
 pub(crate) const OPEN_DRAFT_KEY: &str = "etcd-lab.demonstration-open";
 
@@ -55,11 +57,11 @@ pub(crate) struct Slides {
     pub(crate) bet: Option<u8>,
     /// The reader's summary is open.
     pub(crate) shows_ending: bool,
-    /// By part and step: the number of hands for each option.
-    hands: Rc<BTreeMap<(usize, usize), Vec<u16>>>,
+    /// The number of hands for each option.
+    hands: Rc<BTreeMap<PartAndStep, Vec<u16>>>,
 
     /// What a story's picture is drawn from. The first keys are those at the beginning of that step.
-    start_keys: Option<((usize, usize), Rc<Vec<PairView>>)>,
+    start_keys: Option<(PartAndStep, Rc<Vec<PairView>>)>,
     keys: Rc<Vec<PairView>>,
     facts: Rc<Vec<u8>>,
 }

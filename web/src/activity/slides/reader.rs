@@ -147,9 +147,10 @@ impl Reader<'_> {
         let next = player.button(Command::Next);
         // An experiment cannot begin while its cluster is being set up, which takes seconds.
         let is_available = next.is_available && (slides.is_set_up || (is_story && is_outcome));
-        let (testid, take_over) = match is_story {
-            true => ("story-take-over", say("Take over from here")),
-            false => ("whiteboard-moves", say("Make your own moves")),
+        let (testid, take_over) = if is_story {
+            ("story-take-over", say("Take over from here"))
+        } else {
+            ("whiteboard-moves", say("Make your own moves"))
         };
         let buttons = [
             Button { can_be_disabled: true, ..player.button(Command::Back) }.render(),

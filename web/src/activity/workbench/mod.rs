@@ -72,7 +72,7 @@ pub(crate) enum Event {
     CloseExplanation,
     /// Sets or clears a lesson step's filter for the keys.
     KeyPrefix(Option<String>),
-    Params(Params),
+    Params(Rc<Params>),
     Select(Option<String>),
     Show(Pane),
     Maximise(Option<Pane>),
@@ -128,7 +128,7 @@ impl Workbench {
             Event::KeyPrefix(prefix) => {
                 self.session.subjects.key_prefix = prefix.map(|it| ByIdentity(it.into()))
             }
-            Event::Params(params) => self.session.params = Rc::new(params),
+            Event::Params(params) => self.session.params = params,
             Event::Select(name) => {
                 if name.is_some() {
                     self.session.diagram.replays.stop_awaiting();

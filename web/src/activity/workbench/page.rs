@@ -89,7 +89,7 @@ pub(crate) enum Dialog {
 pub(crate) enum PageEvent {
     Settings(Settings),
     CheatSheet(CheatSheetState),
-    Library(Library),
+    Library(Rc<Library>),
     PresenterWindow(Option<ByIdentity<web_sys::Window>>),
     Section(Section),
     View(View),
@@ -140,7 +140,7 @@ impl PageState {
         match event {
             PageEvent::Settings(settings) => self.settings = settings,
             PageEvent::CheatSheet(cheats) => self.cheat_sheet = Rc::new(cheats),
-            PageEvent::Library(library) => self.library = Rc::new(library),
+            PageEvent::Library(library) => self.library = library,
             PageEvent::PresenterWindow(window) => self.presenter_window = window,
             PageEvent::View(view) => self.chosen_view = view,
             PageEvent::KeyPicture(picture) => self.key_picture = picture,

@@ -61,7 +61,7 @@ const LANGUAGE_KEY: &str = "etcd-lab.language";
 fn clear_url_language(controller: &Rc<Controller>) {
     let mut params = (*controller.state().session.params).clone();
     let was_in_url = !std::mem::take(&mut params.language).is_empty();
-    controller.dispatch(crate::activity::workbench::Event::Params(params));
+    controller.dispatch(crate::activity::workbench::Event::Params(params.into()));
     if was_in_url {
         update_url(controller);
     }

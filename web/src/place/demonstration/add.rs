@@ -151,11 +151,11 @@ struct ChooserProps {
     close: Callback<()>,
 }
 
-/// The groups of what can be added. Each item has its id, its title and its minutes.
-fn list_items(
-    library: &Library,
-    is_exercise: bool,
-) -> Vec<(AttrValue, Vec<(String, String, u32)>)> {
+/// Its id, its title and its minutes.
+type Item = (String, String, u32);
+
+/// The groups of what can be added.
+fn list_items(library: &Library, is_exercise: bool) -> Vec<(AttrValue, Vec<Item>)> {
     let lessons = |are_demonstrations| {
         let cards = library.cards().iter().filter(|it| is_demonstration(it) == are_demonstrations);
         let title = |card| localised_card_text(card, &current_code()).map(|it| it.title.clone());
@@ -191,16 +191,15 @@ fn Chooser(ChooserProps { page, library, is_exercise, close }: &ChooserProps) ->
         let button = button(format!("demonstration-choose-{id}"), content).class("borderless");
         let add = page.on_click(move |page| {
             close.emit(());
-            match is_exercise {
-                true => {
-                    add_exercise(page, fill("Your turn: {0}", &[&title]), format!("?lesson={id}"))
-                }
-                false => send(
+            if is_exercise {
+                add_exercise(page, fill("Your turn: {0}", &[&title]), format!("?lesson={id}"))
+            } else {
+                send(
                     page,
                     EditorEvent::Edit(Edit::AddParts(
                         built_in_draft(&id, &library, &current_code()).parts,
                     )),
-                ),
+                )
             }
         });
         html! { <li>{ button.on_click(add) }</li> }

@@ -67,5 +67,5 @@ pub(crate) fn load_translated_documents(page: &ActivityHandle) {
 fn update_library(page: &ActivityHandle, change: impl FnOnce(&mut Library)) {
     let mut library = (*page.state().page.library).clone();
     change(&mut library);
-    page.send(PageEvent::Library(library));
+    page.send(PageEvent::Library(library.into()));
 }

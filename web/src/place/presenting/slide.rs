@@ -37,9 +37,12 @@ pub(crate) fn render_slide(page: ActivityHandle, state: &State) -> Html {
     let is_missing = shown.is_none_or(|(slide, step)| {
         slide.has_picture && step.picture == Picture::Stage && !slides.is_set_up
     });
-    let words = shown.filter(|_| parts.has_words).map(|(slide, step)| match is_editing {
-        true => fields::render_words(&page, state),
-        false => render_words(&page, slides, slide, step),
+    let words = shown.filter(|_| parts.has_words).map(|(slide, step)| {
+        if is_editing {
+            fields::render_words(&page, state)
+        } else {
+            render_words(&page, slides, slide, step)
+        }
     });
 
     html! {

@@ -35,9 +35,9 @@ impl Writer {
         self.0.push('\n');
     }
 
-    fn text(&mut self, name: &str, text: &String) {
+    fn text(&mut self, name: &str, text: &str) {
         if !text.is_empty() {
-            self.line(name, &[text]);
+            self.line(name, &[&text]);
         }
     }
 

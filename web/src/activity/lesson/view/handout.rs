@@ -41,9 +41,10 @@ pub(crate) fn Handout(props: &Props) -> Html {
 fn render_sheet(page: &ActivityHandle, lesson: &Lesson, is_of_slides: bool) -> Html {
     let lang = &AttrValue::from(lesson.language.clone());
     let ask = |place: &str, at: usize, question: &Question| {
-        let order = match is_of_slides {
-            true => (0..question.options.len()).collect(),
-            false => option_order(question, lesson, place, at),
+        let order = if is_of_slides {
+            (0..question.options.len()).collect()
+        } else {
+            option_order(question, lesson, place, at)
         };
         let option =
             |at: &usize| html! { <li>{ render_inlines(lang, &question.options[*at]) }</li> };

@@ -181,7 +181,9 @@ function drawText(canvas, node, parent) {
     const shown = style.textTransform === 'uppercase' ? text.toUpperCase() : text;
     return tag('text', { ...place, ...attributes, 'xml:space': 'preserve' }, escapeXml(shown));
   };
-  return lines.filter(({ text, box }) => text.trim() && addInk(canvas, box)).map(drawLine).join('');
+  // In a slide's output, a space between two words is a node of its own, and a copied command needs it.
+  const keepsSpaces = Boolean(parent.closest('.slide-output'));
+  return lines.filter(({ text, box }) => (text.trim() ? addInk(canvas, box) : keepsSpaces)).map(drawLine).join('');
 }
 
 /**

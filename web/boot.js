@@ -19,7 +19,7 @@ const boot = (globalThis.etcdlabBoot = {
   conductor: null,
   spawnConductor,
   spawnInspector,
-  fetchCheats,
+  fetchAnswers,
   fetchDrills: () => fetchBytes('./lessons/drills.bin'),
   fetchLessons,
   fetchLibrary: () => fetchBytes('./lessons/library.bin'),
@@ -35,6 +35,10 @@ const boot = (globalThis.etcdlabBoot = {
   usePaperColours: (isOn) => loadScript('./picture.js').then((picture) => picture.usePaperColours(isOn)),
   readImage: (file) => loadScript('./picture.js').then((picture) => picture.readImage(file)),
   setPresenting: (isOn) => loadScript('./screen.js').then((screen) => screen.setPresenting(isOn)),
+  explainFlags: () => importFile('./flag-help.js').then((help) => help.askAboutScreen()),
+  review: ([text, profile]) => loadScript('./reviewer.js').then((it) => it.review(boot, text, profile)),
+  // The text of `?look-up`, or the one that the manual's search field has left.
+  lookUp: readLookUp(),
   say,
   explain,
   refreshOffline: async () => (await loadOffline()).refreshStatus(),
@@ -132,6 +136,7 @@ function foreseeModules() {
   const [machines, tools] = hasKubernetes ? ['kube', []] : ['console', ['tools']];
   const activity = ['ui', 'shared', 'later', 'lab'];
   if (boot.attached) return [['ui'], []];
+  if (has('look-up')) return [['ui', 'shared', 'later', 'inside'], ['lab', machines]];
   if (has('course', 'exam', 'assignment') || (location.hash.startsWith('#s=') && !hasKubernetes)) return [activity, []];
   if (has('story', 'class', 'lesson', 'puzzle', 'logs', 'practice', 'drill', 'incident') || location.hash) return [[...activity, machines], tools];
   return [['ui', 'lab', machines], [...tools, 'shared', 'later']];
@@ -259,9 +264,21 @@ function attach() {
   return worker;
 }
 
-// Fetches the cheat sheet when it is first opened.
-async function fetchCheats() {
-  return (await fetchTranslated('./cheats.tsv')).text();
+/** @type {() => string | null} */
+function readLookUp() {
+  const text = new URLSearchParams(location.search).get('look-up');
+  try {
+    return text === '' ? (sessionStorage.getItem('etcd-lab.look-up') ?? '') : text;
+  } catch {
+    // Storage is blocked.
+    return text;
+  }
+}
+
+/** @type {(language: string) => Promise<[Uint8Array, string]>} The search's data and its translations. */
+function fetchAnswers(language) {
+  const file = BUILD.languages.find(({ code }) => code === language)?.answers;
+  return Promise.all([fetchBytes('./answers.bin'), file ? fetchTranslated(file).then((it) => it.text()) : '']);
 }
 
 // Fetches the lesson index, or a file listed in it, as bytes.
@@ -396,7 +413,7 @@ async function startPage() {
   const timeout = new Promise((resolve) => setTimeout(resolve, READY_TIMEOUT_MS));
   Promise.race([globalThis.etcdlab?.ready, timeout])
     .then(whenLoaded)
-    .then(loadOffline)
+    .then(() => Promise.all([loadOffline(), importFile('./flag-help.js')]))
     .catch((error) => console.warn('Offline support is not loaded:', error));
 }
 

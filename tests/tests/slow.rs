@@ -7,6 +7,7 @@ mod conformance;
 mod course_notes;
 mod drill_cases;
 mod error_recipes;
+mod look_up;
 mod explanation_pictures;
 mod inside_view;
 mod interventions;

@@ -1,126 +1,17 @@
 // @ts-check
-// The manual's search, code blocks, links on headings, menu on small screens, and registration for offline use.
-
-const RESULTS_MAX = 20;
-const EXCERPT_CHARS = 150;
-// Chinese has no spaces between words, so its characters are not among these and match anywhere.
-const LETTER = '[\\p{sc=Latin}\\d]';
-const WORD = RegExp(`\\p{sc=Han}+|${LETTER}+(?:[-_.]${LETTER}+)*`, 'gu');
-
-/**
- * @typedef {{url: string, page: string, heading: string, text: string, language: string, isError: boolean, isForUsers: boolean}} Section
- * @typedef {{text: string, phrase: RegExp, words: {whole: RegExp, loose: RegExp}[]}} Query
- */
+// The manual's search field, code blocks, links on headings, menu on small screens, and registration for offline use.
 
 const create = (/** @type {string} */ tag, textContent = '', className = '') => Object.assign(document.createElement(tag), { textContent, className });
 const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
-const field = /** @type {HTMLInputElement} */ (find('[role=search] input'));
-const results = find('.results');
-/** @type {Promise<Section[]> | null} */
-let sections = null;
+const field = /** @type {HTMLTextAreaElement} */ (find('[role=search] textarea'));
 
-/** Splits every page at its headings. */
-async function loadSections() {
-  /** @type {Record<string, string>} */
-  const pages = await (await fetch('pages.json')).json();
-  return Object.entries(pages).flatMap(([name, html]) => {
-    const page = new DOMParser().parseFromString(html.replaceAll('</t', ' </t'), 'text/html');
-    const language = page.documentElement.lang;
-    const isForUsers = page.body.dataset.audience === 'users';
-    /** @type {Section[]} */
-    const found = [];
-    for (const { id, tagName, textContent } of page.querySelectorAll('article > *')) {
-      const text = (textContent ?? '').replace(/\s+/g, ' ');
-      const isError = name.startsWith('errors') && tagName === 'H3';
-      if (id) found.push({ url: `${name}#${id}`, page: found[0]?.heading ?? '', heading: text, text: '', language, isError, isForUsers });
-      else if (found.length) found[found.length - 1].text += `${text} `;
-    }
-    return found;
-  });
-}
-
-/**
- * A word matches loosely in its singular or plural, and the word being typed also as a prefix.
- * @param {string} typed
- * @returns {Query}
- */
-function parseQuery(typed) {
-  const text = typed.toLowerCase().replace(/\s+/g, ' ');
-  const parts = (text.match(WORD) ?? []).map((word) => word.replaceAll('.', '\\.'));
-  const compile = (/** @type {string} */ source) => RegExp(/\p{sc=Han}/u.test(source) ? source : `(?<!${LETTER})(?:${source})(?!${LETTER})`, 'giu');
-  const words = parts.map((word, at) => {
-    const forms = [`${word}(?:e?s)?`, word.replace(/y$/, 'ies'), word.replace(/(?<=..)ies$/, 'y'), word.replace(/(?<=...)s$/, ''), word.replace(/(?<=ss|x|[cs]h)es$/, '')];
-    if (at === parts.length - 1 && !text.endsWith(' ')) forms.push(`${word}${LETTER}+`);
-    return { whole: compile(word), loose: compile(forms.join('|')) };
-  });
-  return { text: text.trim(), phrase: compile(parts.join('[^\\p{L}\\d]*')), words };
-}
-
-/**
- * Zero unless the section has all words, or is about an error that the query contains.
- * @param {Section} section
- * @param {Query} query
- */
-function score({ page, heading, text, language, isError, isForUsers }, query) {
-  const weight = language === document.documentElement.lang ? 1 : 0.1;
-  if (isError && query.text.includes(heading.toLowerCase())) return 10000 * weight + heading.length;
-  const has = (/** @type {string} */ part, /** @type {RegExp} */ pattern) => Number(part.search(pattern) >= 0);
-  const rate = (/** @type {RegExp} */ pattern) => 8 * has(heading, pattern) + 3 * has(page, pattern) + Math.min(text.match(pattern)?.length ?? 0, 4);
-  if (!query.words.length || !query.words.every(({ loose }) => rate(loose))) return 0;
-  const isHeading = heading.toLowerCase() === query.text;
-  let total = 20 * (Number(isHeading) + has(heading, query.phrase)) + 5 * has(text, query.phrase);
-  for (const { whole, loose } of query.words) total += rate(whole) + rate(loose);
-  // Users' pages come first, unless the query is another page's title.
-  return total * weight + (isForUsers || (isHeading && !page) ? 1000 : 0);
-}
-
-/**
- * @param {Section} section
- * @param {Query} query
- */
-function renderResult({ url, page, heading, text }, { phrase, words }) {
-  const matches = [phrase, ...words.map(({ loose }) => loose)].flatMap((pattern) => [...text.matchAll(pattern)]);
-  const { 0: match, index: at } = matches.at(0) ?? { 0: '', index: 0 };
-  const start = text.lastIndexOf(' ', at - EXCERPT_CHARS / 3) + 1;
-  const link = Object.assign(create('a'), { href: url });
-  link.append(create('b', page ? `${page} › ${heading}` : heading), start ? '…' : '', text.slice(start, at));
-  link.append(create('mark', text.slice(at, at + match.length)), text.slice(at + match.length, start + EXCERPT_CHARS));
-  if (text.length > start + EXCERPT_CHARS) link.append('…');
-  const item = create('li');
-  item.append(link);
-  return item;
-}
-
-async function search() {
-  const status = find('.results p');
-  results.hidden = !field.value.trim();
-  status.textContent ||= 'Searching…';
-  const all = await (sections ??= loadSections()).catch(() => (sections = null));
-  const query = parseQuery(field.value);
-  if (!query.text) return;
-  const scored = (all ?? []).map((section) => ({ section, points: score(section, query) }));
-  const found = scored.filter(({ points }) => points).sort((a, b) => b.points - a.points);
-  const count = found.length > RESULTS_MAX ? `The best ${RESULTS_MAX} of ${found.length}` : found.length || 'No';
-  status.textContent = all ? `${count} result${count === 1 ? '' : 's'}` : 'The search could not be loaded. Check your connection.';
-  find('.results ul').replaceChildren(...found.slice(0, RESULTS_MAX).map(({ section }) => renderResult(section, query)));
-}
-
-field.oninput = field.onfocus = search;
-find('[role=search]').onkeydown = (event) => {
-  const stops = [field, ...results.querySelectorAll('a')];
-  const at = stops.findIndex((stop) => stop === event.target);
-  if (event.isComposing) return;
-  if (event.key === 'ArrowDown') stops[at + 1]?.focus();
-  else if (event.key === 'ArrowUp') stops[at - 1]?.focus();
-  else if (event.key === 'Enter' && at === 0) search().then(() => results.hidden || results.querySelector('a')?.click());
-  else if (event.key === 'Escape') {
-    field.focus();
-    results.hidden = true;
-  } else return;
+// The lab's page answers. The text stays out of the address, which the server would see.
+field.onkeydown = (event) => {
+  if (event.key !== 'Enter' || event.isComposing) return;
   event.preventDefault();
+  sessionStorage.setItem('etcd-lab.look-up', field.value);
+  location.assign('../?look-up');
 };
-addEventListener('click', ({ target }) => (results.hidden ||= target !== field));
-addEventListener('focusin', (event) => (results.hidden ||= !event.composedPath().includes(find('[role=search]'))));
 addEventListener('keydown', (event) => {
   if (event.key !== '/' || event.target !== document.body) return;
   event.preventDefault();
@@ -137,7 +28,7 @@ menu.onclick = () => {
   toggleMenu();
   scrollMenu();
 };
-find('nav').onclick = results.onclick = () => toggleMenu(false);
+find('nav').onclick = () => toggleMenu(false);
 scrollMenu();
 
 for (const heading of document.querySelectorAll('article > [id]:not(h1)')) {

@@ -102,6 +102,8 @@ pub(crate) enum ActivityEvent {
     Why(Question),
     /// The learner has opened another kind of explanation.
     Help,
+    /// The learner has asked the search for an answer that counts as a hint.
+    LookedUp,
 }
 
 impl ActivityEvent {

@@ -1,10 +1,36 @@
-//! Whether the shown activity answers **Why?**. Pure.
+//! Whether the shown activity answers **Why?** and the search. Pure.
 
 use super::guide::step::Phase;
+use super::learner::Coursework;
 use super::state::State;
 use crate::session::params::is_scenario;
 
+/// Which answers the search may give. It always explains flags.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum LookUp {
+    Free,
+    CountsAsHint,
+    FlagsOnly,
+}
+
 impl State {
+    pub(crate) fn look_up(&self) -> LookUp {
+        let learner = &self.page.learner;
+        let rule = |work: &dyn Coursework, is_incident| match () {
+            () if !work.may_help(learner) => LookUp::FlagsOnly,
+            () if is_incident || work.assigned_step(learner).is_some() => LookUp::CountsAsHint,
+            () => LookUp::Free,
+        };
+        match (self.lesson(), self.drill()) {
+            _ if self.is_exam() => LookUp::FlagsOnly,
+            (Some(it), _) if it.run.phase != Phase::Passed && it.current_step().is_some() => {
+                rule(it, !self.offers_explanations())
+            }
+            (_, Some(it)) if it.phase != Phase::Passed => rule(it, false),
+            _ => LookUp::Free,
+        }
+    }
+
     /// An exam has no explanations. Nor has an incident, or a step without help, until it is solved.
     pub(crate) fn offers_explanations(&self) -> bool {
         let Some(learning) = self.lesson() else { return true };

@@ -38,6 +38,8 @@ pub(crate) enum PageRequest {
     Open(Link),
     /// Opens the stored session with this key.
     OpenStored(String),
+    /// Opens a session from its link or the text of its file.
+    OpenSession(String),
     OpenSection(Section),
     /// Opens a section, with the reason why one of its activities could not be loaded.
     Report(Section, String),

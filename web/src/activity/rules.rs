@@ -1,6 +1,7 @@
 //! Passes each event to the rules of the shown activity, or to those of the learner. Pure.
 
 use super::event::{ActivityEvent, Signal};
+use super::learner::assignment::request_help;
 use super::state::State;
 use super::update::{Effect, Environment, Update};
 use super::workbench::Event;
@@ -37,6 +38,8 @@ pub(crate) fn update(
             page.open_explanation(question);
             page.state.reduce(Event::Show(Pane::Cluster));
         }
+        (ActivityEvent::LookedUp, Activity::Lesson(own)) => lesson::update::count_look_up(&mut page.with(own)),
+        (ActivityEvent::LookedUp, Activity::Drill(own)) => _ = request_help(&mut page.with(own)),
         (event, Activity::Lesson(own)) => lesson::update::handle(&mut page.with(own), event),
         (event, Activity::Drill(own)) => drill::update::handle(&mut page.with(own), event),
         (event, Activity::Slides(own)) => {

@@ -7,7 +7,6 @@ use super::controller::address::follow_address;
 use super::controller::requests::focus_console;
 use super::controller::second_module::with_handle;
 use super::controller::timeline::{cycle_branch, step_back, toggle_comparison};
-use super::view::cheat_sheet::open_cheat_sheet;
 use crate::activity::handle::ActivityHandle;
 use crate::activity::screen::Page;
 use crate::activity::state::State;
@@ -34,7 +33,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement, KeyboardEvent};
 
 /// Shortcuts that work everywhere outside text fields, for the help dialog.
-pub(crate) const SHORTCUTS: [(&str, &str); 9] = texts([
+pub(crate) const SHORTCUTS: [(&str, &str); 10] = texts([
     ("A to Z, /", "go to the terminal"),
     ("Esc", "go to the diagram and deselect the member"),
     ("1 to 7", "select a member"),
@@ -43,6 +42,7 @@ pub(crate) const SHORTCUTS: [(&str, &str); 9] = texts([
     (",", "step to the next message"),
     ("<", "step back to the previous event"),
     (";", "step back to the previous message"),
+    ("F1", "explain the flags on the screen; or click one"),
     ("?", "show this help"),
 ]);
 
@@ -297,7 +297,7 @@ fn handle_diagram_key(controller: &Rc<Controller>, key: &str) -> bool {
         "B" if controller.state().session.branches.all.len() > 1 => toggle_comparison(controller),
         "h" => perform_action(controller, Action::Heal),
         "y" => toggle_keys_tab(controller),
-        "e" => open_cheat_sheet(controller),
+        "e" => controller.dispatch(PageEvent::Open(Dialog::CheatSheet)),
         "d" => open_section(controller, Section::Commands),
         "l" => open_section(controller, Section::Lessons),
         "n" => with_handle(controller, press_primary),

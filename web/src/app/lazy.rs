@@ -14,7 +14,6 @@ use super::snapshot::view::SnapshotExplorer;
 use super::timeline::seek_progress::render_seek_progress;
 use super::timeline::{BranchControls, Props as TimelineProps, Timeline};
 use super::view::attached::Blackholes;
-use super::view::cheat_sheet::CheatSheet;
 use super::view::help::Help;
 use super::view::language_select::render_language_select;
 use super::view::scene_intro::SceneIntro;
@@ -46,7 +45,6 @@ pub(crate) enum LazyComponent {
     Attached,
     Blackholes,
     BranchControls,
-    CheatSheet,
     Comparison,
     Demonstration,
     StartDialog,
@@ -67,6 +65,8 @@ pub(crate) enum LazyComponent {
     PresentBar,
     Registry,
     RegistryOffer,
+    /// The cheat sheet and the help on flags.
+    Search,
     SeekProgress,
     Slide,
     SlideTitle,
@@ -99,13 +99,7 @@ fn render_component(part: LazyComponent, controller: &ControllerHandle, state: &
         LazyComponent::Blackholes => {
             html! { <Blackholes {controller} frame={state.session.diagram.stable_frame.clone()} /> }
         }
-        LazyComponent::CheatSheet => html! {
-            <CheatSheet
-                {controller}
-                open={state.page.dialog == Dialog::CheatSheet}
-                cheats={state.page.cheat_sheet.clone()}
-            />
-        },
+        LazyComponent::Search => crate::place::library::search::render_overlays(page, state),
         LazyComponent::BranchControls => {
             let compared = state.session.timeline.comparison.as_ref().map(|it| it.other);
             html! {

@@ -62,6 +62,9 @@ fn start() {
     crate::app::share::install(&controller);
     watch_reduced_motion(&window(), &controller);
     controller.connect();
+    if let Some(query) = crate::browser::boot::get("lookUp").as_string().filter(|_| !is_attached) {
+        controller.change_state(|it| Rc::make_mut(&mut it.page.library).query = query);
+    }
     let root = window().document().and_then(|d| d.get_element_by_id("app"));
     if let Some(root) = root {
         let props = crate::app::view::AppProps {

@@ -1,9 +1,9 @@
-//! Checks the page's cheat sheet (`web/cheats.tsv`): every v2 and v3 command is run in a lab,
+//! Checks the page's cheat sheet (`cheats.tsv` of crate `look-up`): every v2 and v3 command is run in a lab,
 //! column by column from top to bottom, and must succeed.
 
 use lab::{InProcess, Lab, Micros, SessionOptions};
 
-const SHEET: &str = include_str!("../../../../web/cheats.tsv");
+const SHEET: &str = include_str!("../../../course/look-up/cheats.tsv");
 const SECOND: Micros = 1_000_000;
 /// A command may take this much virtual time.
 const COMMAND_US_MAX: Micros = 120 * SECOND;

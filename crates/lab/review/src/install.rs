@@ -7,7 +7,7 @@ use proto::{Profile, Release};
 use why_data::inspection::Execution;
 use why_data::markup::code;
 
-use crate::bench::{Bench, SECOND_US};
+use crate::bench::Bench;
 use crate::source::{ETCD_COMMAND, Form, Source, pattern, recognise};
 use crate::{Obstacle, Review};
 
@@ -41,7 +41,7 @@ pub(crate) struct Start {
 
 impl Installation {
     /// `scratch` runs the text's here-documents.
-    pub(crate) fn prepare(
+    pub(crate) async fn prepare(
         source: &Source,
         form: Form,
         scratch: &mut Bench,
@@ -60,41 +60,41 @@ impl Installation {
                     .supply_program(&found[1], &source.lines[..source.command.unwrap_or(0)]),
                 None => text += "etcd\n",
             }
-            installation.write_here_documents(source, scratch);
+            installation.write_here_documents(source, scratch).await;
             installation
                 .add_unit(&format!("{IN_HOME}\nKillMode=process\nExecStart=/bin/bash {SCRIPT}"));
             installation.files.push((SCRIPT.into(), text));
         } else {
-            installation.add_written_files(source, scratch, review)?;
+            installation.add_written_files(source, scratch, review).await?;
         }
         Ok(installation)
     }
 
     /// Runs the commands before the start of etcd, and keeps the files that they write.
-    fn write_here_documents(&mut self, source: &Source, scratch: &mut Bench) {
-        let _ = make_directories(source).map(|it| scratch.run(&it));
+    async fn write_here_documents(&mut self, source: &Source, scratch: &mut Bench) {
+        if let Some(command) = make_directories(source) { let _ = scratch.run(&command).await; }
         scratch.write(
             SCRIPT,
             &(source.lines[..source.command.unwrap_or(source.lines.len())].join("\n") + "\n"),
-        );
+        ).await;
         let began_us = scratch.now_us();
-        let _ = scratch.run(&format!("bash {SCRIPT} < /dev/null > /dev/null"));
-        let changes = scratch.inspect().changes.into_iter();
+        let _ = scratch.run(&format!("bash {SCRIPT} < /dev/null > /dev/null")).await;
+        let changes = scratch.inspect().await.changes.into_iter();
         for change in changes.filter(|it| it.time_us >= began_us && it.path != SCRIPT) {
             let text = scratch
-                .read(&change.path)
+                .read(&change.path).await
                 .filter(|_| self.files.iter().all(|it| it.0 != change.path));
             self.files.extend(text.map(|text| (change.path, text)));
         }
     }
 
-    fn add_written_files(
+    async fn add_written_files(
         &mut self,
         source: &Source,
         scratch: &mut Bench,
         review: &mut Review,
     ) -> Result<(), Obstacle> {
-        self.write_here_documents(source, scratch);
+        self.write_here_documents(source, scratch).await;
 
         let forms = self
             .files
@@ -279,24 +279,22 @@ impl Installation {
         }
     }
 
-    pub(crate) fn install(&self, bench: &mut Bench) {
-        self.files.iter().for_each(|(path, text)| bench.write(path, text));
-        self.commands.iter().for_each(|command| drop(bench.run(command)));
+    pub(crate) async fn install(&self, bench: &mut Bench) {
+        for (path, text) in &self.files { bench.write(path, text).await; }
+for command in &self.commands { let _ = bench.run(command).await; }
     }
 
     /// `None` if etcd's process never begins.
-    pub(crate) fn start(&self, bench: &mut Bench) -> Option<Start> {
+    pub(crate) async fn start(&self, bench: &mut Bench) -> Option<Start> {
         let units = if self.is_pod { "containerd kubelet" } else { "etcd" };
-        let _ = bench.run(&format!("systemctl daemon-reload; systemctl start --no-block {units}"));
-        let execution = (0..START_S_MAX).find_map(|_| {
-            bench.wait(SECOND_US);
-            bench.server()
-        })?;
+        let _ = bench.run(&format!("systemctl daemon-reload; systemctl start --no-block {units}")).await;
+        let mut execution = None;
+for _ in 0..START_S_MAX { bench.wait(1).await; execution = bench.server().await; if execution.is_some() { break; } }
 
         let manifest = self.files.iter().find(|it| it.0 == MANIFEST);
         let image = manifest.and_then(|it| Some(pattern(r"image:.*").find(&it.1)?.as_str()));
         Some(Start {
-            execution,
+            execution: execution?,
             release: image.and_then(image_release).unwrap_or(bench.profile.release()),
         })
     }
@@ -360,27 +358,28 @@ impl Start {
     }
 
     /// The settings as etcd has understood them. `None` if it rejects them.
-    pub(crate) fn read_flags(
+    pub(crate) async fn read_flags(
         &self,
         source: &Source,
         bench: &mut Bench,
     ) -> Result<Option<EtcdFlags>, Obstacle> {
         let Execution { args, env, .. } = &self.execution;
         let env = Vec::from_iter(env.iter().map(|it| (it.name.clone(), it.value.clone())));
-        let bench = std::cell::RefCell::new(bench);
         let missing = std::cell::RefCell::new(None);
-        let read = |path: &str| {
-            let text = self.outside(path).and_then(|it| bench.borrow_mut().read(&it));
-            text.map(String::into_bytes)
-                .ok_or_else(|| missing.replace(Some(path.to_string())).unwrap_or_default())
+        let parse = |config: Option<&String>| {
+            let read = |path: &str| {
+                let text = config.cloned().map(String::into_bytes);
+                text.ok_or_else(|| missing.replace(Some(path.to_string())).unwrap_or_default())
+            };
+            EtcdFlags::parse_for_release(self.release, etcdmain::Host::Simulated, args, &env, &read)
         };
-        let flags = EtcdFlags::parse_for_release(
-            self.release,
-            etcdmain::Host::Simulated,
-            args,
-            &env,
-            &read,
-        );
+
+        // The first attempt tells which configuration file it needs.
+        let mut flags = parse(None);
+        if let Some(path) = missing.clone().into_inner().and_then(|it| self.outside(&it)) {
+            missing.take();
+            flags = parse(bench.read(&path).await.as_ref());
+        }
 
         let line_of =
             |flag: &str| source.line_of(flag.trim_start_matches('-')).unwrap_or(source.main_line());

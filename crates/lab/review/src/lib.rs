@@ -8,16 +8,20 @@
 //! 3. `network` derives the machines from these, and `supplies` the certificates, directories and peers.
 //! 4. It is started again there and gets two puts. `verdict` asks **Why?** about a failure, and puts the
 //!    answer on the lines that `settings` has found.
+//!
+//! The caller runs the sessions, natively or in a worker, and answers each [`Request`] of a [`Reviewer`].
 
 mod bench;
 mod install;
 mod network;
 mod placeholders;
+mod reviewer;
 mod settings;
 mod source;
 mod supplies;
 mod verdict;
 
+use look_up::review::{Level, Outcome, Review};
 use primitives::{Sentence, fill};
 use proto::Profile;
 use why_data::markup::code;
@@ -25,81 +29,18 @@ use why_data::markup::code;
 use bench::Bench;
 use install::Installation;
 use network::Network;
+use reviewer::Caller;
+pub use reviewer::{Progress, Reply, Request, Reviewer};
 use source::Source;
 
-/// The size of the largest text that is reviewed.
-pub const BYTES_MAX: usize = 256 << 10;
-/// The limits without its comments, which keep the wait short.
+/// The limits of a text without its comments, which keep the wait short.
 const CODE_LINES_MAX: usize = 1_000;
 const CODE_BYTES_MAX: usize = 32 << 10;
-
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Review {
-    /// The version of etcd that ran, such as `3.7.4`.
-    pub version: Option<String>,
-    /// `None` if the lab cannot simulate the text.
-    pub outcome: Option<Outcome>,
-    /// What the lab has supplied.
-    pub assumed: Vec<Sentence>,
-    /// In the order of their lines.
-    pub remarks: Vec<Remark>,
-}
-
-/// The result of a first start.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Outcome {
-    /// etcd keeps running, and has had a leader.
-    pub starts: bool,
-    /// A put at 127.0.0.1 works.
-    pub local_put: bool,
-    /// A put from another machine works.
-    pub remote_put: bool,
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub struct Remark {
-    /// From 1.
-    pub line: usize,
-    /// The flag of etcd that it is about, without hyphens in front.
-    pub flag: Option<String>,
-    pub level: Level,
-    pub sentences: Vec<Sentence>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Level {
-    Note,
-    /// A danger, or something that the lab has replaced or cannot simulate.
-    Warning,
-    /// It causes a failure.
-    Fault,
-}
 
 /// Why the lab cannot simulate a text, and the line that is the reason.
 struct Obstacle(usize, Sentence);
 
-impl Review {
-    pub fn has_fault(&self) -> bool {
-        self.remarks.iter().any(|it| it.level == Level::Fault)
-    }
-
-    fn remark(&mut self, line: usize, flag: Option<&str>, level: Level, sentences: Vec<Sentence>) {
-        let remark = Remark { line, flag: flag.map(String::from), level, sentences };
-        if !self.remarks.contains(&remark) {
-            self.remarks.push(remark);
-        }
-    }
-
-    fn assume(&mut self, sentence: Sentence) {
-        if !self.assumed.contains(&sentence) {
-            self.assumed.push(sentence);
-        }
-    }
-}
-
-/// Without a `profile`, the newest release that has all flags of the text runs it. A static pod runs the
-/// release of its image.
-pub fn review(text: &str, profile: Option<Profile>) -> Review {
+async fn review(text: String, profile: Option<Profile>, caller: Caller) -> Review {
     let mut review = Review::default();
     let code =
         Vec::from_iter(text.lines().filter(|it| !it.trim().is_empty() && !source::is_comment(it)));
@@ -113,9 +54,9 @@ pub fn review(text: &str, profile: Option<Profile>) -> Review {
         return review;
     }
 
-    let mut source = Source::read(text, &mut review);
+    let mut source = Source::read(&text, &mut review);
     settings::describe(&source, &mut review);
-    match run(&mut source, profile, &mut review) {
+    match run(&mut source, profile, &caller, &mut review).await {
         Ok(outcome) => review.outcome = Some(outcome),
         Err(Obstacle(line, reason)) => {
             review.assumed.clear();
@@ -127,36 +68,44 @@ pub fn review(text: &str, profile: Option<Profile>) -> Review {
     review
 }
 
-fn run(
+async fn run(
     source: &mut Source,
     profile: Option<Profile>,
+    caller: &Caller,
     review: &mut Review,
 ) -> Result<Outcome, Obstacle> {
     let form = source.form()?;
     placeholders::fill_in(source, review)?;
     let profile = profile.unwrap_or_else(|| settings::choose_release(source, review));
 
-    let mut scratch = Bench::boot(&Network::default(), profile, source.has_pod());
-    let mut installation = Installation::prepare(source, form, &mut scratch, review)?;
-    installation.install(&mut scratch);
-    let first = installation.start(&mut scratch);
-    let flags = first.as_ref().map(|it| it.read_flags(source, &mut scratch)).transpose()?.flatten();
-
-    first.iter().for_each(|it| installation.replace_script(it));
+    let mut scratch = Bench::boot(caller, &Network::default(), profile, source.has_pod()).await;
+    let mut installation = Installation::prepare(source, form, &mut scratch, review).await?;
+    installation.install(&mut scratch).await;
+    let first = installation.start(&mut scratch).await;
+    let mut flags = None;
+    if let Some(first) = &first {
+        flags = first.read_flags(source, &mut scratch).await?;
+        installation.replace_script(first);
+    }
 
     let network = flags.as_ref().map(|it| Network::implied_by(it, source)).transpose()?;
     let network = network.unwrap_or_default();
-    let mut bench = Bench::boot(&network, profile, source.has_pod());
-    installation.install(&mut bench);
+    let mut bench = Bench::boot(caller, &network, profile, source.has_pod()).await;
+    installation.install(&mut bench).await;
     if let Some((first, flags)) = first.as_ref().zip(flags.as_ref()) {
-        supplies::supply(&mut bench, &network, first, flags, review).map_err(|error| {
+        supplies::supply(&mut bench, &network, first, flags, review).await.map_err(|error| {
             source.obstacle(fill(
                 "The lab could not set up the other members: `{0}`",
                 &[&code(&error)],
             ))
         })?;
     }
-    review.version = installation.start(&mut bench).map(|it| it.release().to_string());
-    verdict::Trial { source, installation: &installation, network: &network, flags: flags.as_ref() }
-        .run(&mut bench, review)
+    review.version = installation.start(&mut bench).await.map(|it| it.release().to_string());
+    let script = bench.script.clone();
+
+    let flags = flags.as_ref();
+    let trial = verdict::Trial { source, installation: &installation, network: &network, flags };
+    let outcome = trial.run(&mut bench, review).await?;
+    review.setup = Some(bench.into_setup(script));
+    Ok(outcome)
 }

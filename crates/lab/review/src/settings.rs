@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use flag_table::{Flag, Program};
-use primitives::{Sentence, fill, texts};
+use primitives::{fill, texts};
 use proto::Profile;
 
 use crate::source::{Source, is_comment, pattern};
@@ -118,7 +118,7 @@ pub(crate) fn describe(source: &Source, review: &mut Review) {
             setting.line,
             Some(flag.name),
             Level::Note,
-            vec![Sentence::verbatim(flag.meaning)],
+            vec![fill(flag.meaning, &[])],
         );
     }
 

@@ -7,7 +7,7 @@ use primitives::fill;
 use why_data::markup::code;
 
 use crate::Review;
-use crate::bench::{Bench, PEER_UNIT, SECOND_US};
+use crate::bench::{Bench, PEER_UNIT};
 use crate::install::{Start, exec_start};
 use crate::network::{Network, Peer, Url};
 
@@ -49,7 +49,7 @@ fn pki_file(flag: &str, path: &str) -> Option<&'static str> {
 }
 
 /// The error is the output of a command that has failed.
-pub(crate) fn supply(
+pub(crate) async fn supply(
     bench: &mut Bench,
     network: &Network,
     start: &Start,
@@ -61,7 +61,7 @@ pub(crate) fn supply(
     for (name, address) in &network.names {
         let line = single_quote(&format!("{address} {name}"));
         for machine in network.machines() {
-            bench.run_on(&machine.name, &format!("echo {line} >> /etc/hosts"))?;
+            bench.run_on(&machine.name, &format!("echo {line} >> /etc/hosts")).await?;
         }
         review.assume(fill("`{0}` is `{1}`", &[&code(name), address]));
     }
@@ -70,7 +70,7 @@ pub(crate) fn supply(
         settings(flags).filter_map(|(flag, path)| Some((path, pki_file(flag, path)?))),
     );
     if !files.is_empty() || flags.settings.iter().any(|it| it.contains("https://")) {
-        issue_certificates(bench, network, flags)?;
+        issue_certificates(bench, network, flags).await?;
     }
     let user = single_quote(&start.execution.user);
     for (at, (path, file)) in files.iter().enumerate().filter(|(at, it)| !files[..*at].contains(it))
@@ -78,7 +78,7 @@ pub(crate) fn supply(
         let Some(outside) = start.outside(path).map(|it| single_quote(&it)) else { continue };
         // One file may hold both a certificate and its key.
         let redirect = if files[..at].iter().any(|it| it.0 == *path) { ">>" } else { ">" };
-        let _ = bench.run(&format!("mkdir -p \"$(dirname {outside})\"; cat {PKI}/{file} {redirect} {outside}; chown {user} {outside}"));
+        let _ = bench.run(&format!("mkdir -p \"$(dirname {outside})\"; cat {PKI}/{file} {redirect} {outside}; chown {user} {outside}")).await;
         review.assume(fill("The certificates and keys exist, come from one CA, and are valid for all names and addresses", &[]));
     }
 
@@ -90,12 +90,12 @@ pub(crate) fn supply(
         .filter(|it| !it.is_empty())
     {
         let Some(path) = start.outside(path).map(|it| single_quote(&it)) else { continue };
-        let _ = bench.run(&format!("mkdir -p {path}; chown {user} {path}; chmod 700 {path}"));
+        let _ = bench.run(&format!("mkdir -p {path}; chown {user} {path}; chmod 700 {path}")).await;
     }
-    start_peers(bench, network, flags, review)
+    start_peers(bench, network, flags, review).await
 }
 
-fn issue_certificates(
+async fn issue_certificates(
     bench: &mut Bench,
     network: &Network,
     flags: &EtcdFlags,
@@ -115,19 +115,19 @@ fn issue_certificates(
         network.peers.iter().filter(|it| it.url.is_loopback()).map(|it| it.url.host.clone());
     let hosts = Vec::from_iter(hosts.chain(loopbacks));
     let name = first("peer-cert-allowed-cn").unwrap_or("etcd");
-    bench.write(&format!("{PKI}/etcd.json"), &format!(r#"{{"CN": {name:?}, "hosts": {hosts:?}}}"#));
-    bench.write(&format!("{PKI}/ca.json"), r#"{"CN": "etcd-ca"}"#);
+    bench.write(&format!("{PKI}/etcd.json"), &format!(r#"{{"CN": {name:?}, "hosts": {hosts:?}}}"#)).await;
+    bench.write(&format!("{PKI}/ca.json"), r#"{"CN": "etcd-ca"}"#).await;
     bench.run(&format!(
         "(cd {PKI} && cfssl gencert -initca ca.json | cfssljson -bare ca && \
          cfssl gencert -ca ca.pem -ca-key ca-key.pem etcd.json | cfssljson -bare etcd)"
-    ))?;
+    )).await?;
     for machine in network.machines().skip(1) {
-        bench.run(&format!("scp -r {PKI} {}:/etc/", machine.name))?;
+        bench.run(&format!("scp -r {PKI} {}:/etc/", machine.name)).await?;
     }
     Ok(())
 }
 
-fn start_peers(
+async fn start_peers(
     bench: &mut Bench,
     network: &Network,
     flags: &EtcdFlags,
@@ -144,18 +144,18 @@ fn start_peers(
             &peer.machine.name,
             &format!("/etc/systemd/system/{PEER_UNIT}{number}.service"),
             &unit,
-        );
+        ).await;
         bench.run_on(
             &peer.machine.name,
             &format!("systemctl daemon-reload; systemctl start {PEER_UNIT}{number}"),
-        )?;
+        ).await?;
     }
     if !flags.joins_existing {
         return Ok(());
     }
 
     // etcd adds a member only after the others have been connected for five seconds.
-    bench.wait(10 * SECOND_US + 4_000 * flags.election_timeout_ms);
+    bench.wait(10 + 4 * flags.election_timeout_ms / 1000).await;
     let urls = Url::parse_all(&flags.listen_client_urls);
     let endpoint =
         urls.first().map(|it| client_url(network, first, 1, it)).ok_or("--listen-client-urls")?;
@@ -174,7 +174,7 @@ fn start_peers(
         "They already form a cluster, to which `etcdctl member add` has added this member",
         &[],
     ));
-    bench.run_on(&first.machine.name, &add).map(drop)
+    bench.run_on(&first.machine.name, &add).await.map(drop)
 }
 
 /// A URL to listen at, as a peer has it.

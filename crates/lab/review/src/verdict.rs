@@ -8,7 +8,7 @@ use why_data::markup::code;
 use why_data::survey::{Audience, PortState};
 use why_data::{Explanation, LineNote, Question};
 
-use crate::bench::{Bench, SECOND_US};
+use crate::bench::Bench;
 use crate::install::{Installation, not_in_lab};
 use crate::network::{Network, Url};
 use crate::settings::{self, Setting, Way};
@@ -28,10 +28,10 @@ pub(crate) struct Trial<'a> {
 }
 
 impl Trial<'_> {
-    pub(crate) fn run(&self, bench: &mut Bench, review: &mut Review) -> Result<Outcome, Obstacle> {
-        let server = self.wait_until_ready(bench);
+    pub(crate) async fn run(&self, bench: &mut Bench, review: &mut Review) -> Result<Outcome, Obstacle> {
+        let server = self.wait_until_ready(bench).await;
         let starts = server.as_ref().is_some_and(is_serving);
-        let local = self.put(bench, &self.network.own.name, "127.0.0.1");
+        let local = self.put(bench, &self.network.own.name, "127.0.0.1").await;
         if let Some((flags, server)) = self.flags.zip(server.as_ref()) {
             self.warn_of_unused_settings(flags, server, review);
         }
@@ -59,7 +59,7 @@ impl Trial<'_> {
 
         // A failure is a fault only if the member claims to be reachable in that way.
         let remote =
-            self.put(bench, &self.network.client.name, &self.network.own.address.to_string());
+            self.put(bench, &self.network.client.name, &self.network.own.address.to_string()).await;
         let advertised = Url::parse_all(&flags.advertise_client_urls);
         for (result, is_promised) in [
             (&local, advertised.iter().any(Url::is_loopback)),
@@ -74,26 +74,26 @@ impl Trial<'_> {
                 self.blame(explanation, level, flags, review);
             }
         }
-        self.warn_of_dangers(flags, bench, review);
+        self.warn_of_dangers(flags, bench, review).await;
         Ok(Outcome { starts, local_put: local.is_ok(), remote_put: remote.is_ok() })
     }
 
-    fn wait_until_ready(&self, bench: &mut Bench) -> Option<Execution> {
+    async fn wait_until_ready(&self, bench: &mut Bench) -> Option<Execution> {
         let elections_s =
             self.flags.map_or(0, |it| READY_S_MAX + 4 * it.election_timeout_ms / 1000);
         for _ in 0..elections_s {
-            if bench.server().is_none_or(|it| it.served_as.is_some() || it.ended_us.is_some()) {
+            if bench.server().await.is_none_or(|it| it.served_as.is_some() || it.ended_us.is_some()) {
                 break;
             }
-            bench.wait(SECOND_US);
+            bench.wait(1).await;
         }
         // Some errors end a member only after it has been ready.
-        bench.wait(2 * SECOND_US);
-        bench.server()
+        bench.wait(2).await;
+        bench.server().await
     }
 
     /// Dials `host` with the scheme and the port that etcd has for it.
-    fn put(&self, bench: &mut Bench, machine: &str, host: &str) -> Result<(), Box<Explanation>> {
+    async fn put(&self, bench: &mut Bench, machine: &str, host: &str) -> Result<(), Box<Explanation>> {
         let [listened, advertised] = self.flags.map_or_else(Default::default, |it| {
             [&it.listen_client_urls, &it.advertise_client_urls].map(|urls| Url::parse_all(urls))
         });
@@ -111,10 +111,10 @@ impl Trial<'_> {
             "ETCDCTL_API=3 etcdctl --endpoints={url}{} put greeting hello",
             tls.unwrap_or_default()
         );
-        let result = bench.run_on(machine, &command);
-        result
-            .map(drop)
-            .map_err(|_| Box::new(diagnosis::explain(&bench.facts(), &Question::LastCommand)))
+        match bench.run_on(machine, &command).await {
+Ok(_) => Ok(()),
+Err(_) => Err(Box::new(diagnosis::explain(&bench.facts().await, &Question::LastCommand))),
+}
     }
 
     /// Puts an answer on the lines that it shows, or else on those whose flags it names.
@@ -240,7 +240,7 @@ impl Trial<'_> {
         }
     }
 
-    fn warn_of_dangers(&self, flags: &EtcdFlags, bench: &Bench, review: &mut Review) {
+    async fn warn_of_dangers(&self, flags: &EtcdFlags, bench: &Bench, review: &mut Review) {
         if self.network.peers.len() == 1 {
             let text = fill(
                 "Two members survive no failure, because their quorum is both. Use one or three",
@@ -249,7 +249,7 @@ impl Trial<'_> {
             self.warn("initial-cluster", text, review);
         }
 
-        let facts = bench.facts();
+        let facts = bench.facts().await;
         let own = &self.network.own;
         let stores =
             diagnosis::survey_stores(&facts).into_iter().filter(|it| it.machine == own.name);

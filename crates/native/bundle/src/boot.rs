@@ -35,6 +35,7 @@ pub(crate) fn describe_build(
     let languages = Vec::from_iter(rows.chain([(PSEUDO, "")]).map(|(code, tags)| {
         let file = format!("words/{code}.tsv");
         let file = files.contains_key(&file).then(|| format!("./{file}"));
+        let answers = file.as_ref().map(|_| format!("./words/answers.{code}.tsv"));
         let previews = format!("words/previews.{code}.json");
         files.insert(previews.clone(), list_previews(course, code).to_string().into());
         let presentations = format!("presentations/{code}.bin");
@@ -49,7 +50,7 @@ pub(crate) fn describe_build(
         });
         json!({
             "code": code, "file": file, "previews": format!("./{previews}"), "tags": tags,
-            "index": index, "catalogue": catalogue, "presentations": format!("./{presentations}")
+            "answers": answers, "index": index, "catalogue": catalogue, "presentations": format!("./{presentations}")
         })
     }));
     let scenes = course.index.scenes.iter().map(|it| ("scene", &*it.name, &it.options));

@@ -4,6 +4,7 @@
 //!
 //! It does not run `wasm-opt`, which takes minutes and saves little after brotli compression.
 
+pub mod answers;
 pub mod assets;
 pub mod bindgen;
 mod boot;
@@ -51,11 +52,10 @@ use xtask::workspace::{Workspace, files_below};
 use crate::assets::{Files, INDEX, hash_names};
 use crate::bindgen::{BindgenOutput, Names, run_bindgen};
 use crate::imports::check_deterministic;
-pub use crate::manual::reproduction::link as reproduction_link;
 use crate::sizes::{Size, Sizes};
 
 /// Kinds of files that `web/` may hold beside its Rust code.
-const WEB_EXTENSIONS: [&str; 7] = ["js", "svg", "png", "tsv", "txt", "woff2", "webmanifest"];
+const WEB_EXTENSIONS: [&str; 6] = ["js", "svg", "png", "txt", "woff2", "webmanifest"];
 
 /// The style sheets, each with the names of the files that it is made of. All other files make up
 /// `later.css`, which loads after the first paint.
@@ -192,6 +192,8 @@ fn build_lessons(root: &Path, sources: &mut Files) -> Result<Vec<(String, String
         let name = site::names::hashed_name(&source, &complete);
         lessons.push((source, name, complete));
     }
+    let answers = answers::collect(root, &manual::read_scenes(root)?)?;
+    sources.insert(answers::FILE.into(), primitives::encode(&answers));
     boot::describe_build(root, &course.compile(), &indexes, sources)?;
     println!("   {} lessons and languages", lessons.len());
     Ok(lessons)

@@ -11,8 +11,14 @@ use crate::sizes::{EMBEDDING, is_needed_to_start};
 /// The name of the script in `web/` and in the build.
 pub(crate) const FILE: &str = "service-worker.js";
 
-/// The files that a plain cluster and its terminal need, besides those that start the cluster.
-const ALSO_REQUIRED: [&str; 14] = [
+/// The files that a plain cluster, its terminal and the search need, besides those that start the cluster.
+const ALSO_REQUIRED: [&str; 20] = [
+    crate::answers::FILE,
+    "words/answers.de.tsv",
+    "words/answers.zh.tsv",
+    "flag-help.js",
+    "inside.wasm",
+    lesson::CATALOGUE_FILE,
     "console.js",
     "console.wasm",
     "icon-192.png",

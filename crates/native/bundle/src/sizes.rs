@@ -65,11 +65,12 @@ impl Size {
 pub type Sizes = BTreeMap<String, Size>;
 
 /// Files fetched once the cluster is running, or on first use.
-const ON_DEMAND: [&str; 21] = [
+const ON_DEMAND: [&str; 25] = [
+    "answers.bin",
     "attached.js",
-    "cheats.tsv",
     "console.js",
     "console.wasm",
+    "flag-help.js",
     "flags.wasm",
     "font-licence.txt",
     "inside.wasm",
@@ -82,6 +83,9 @@ const ON_DEMAND: [&str; 21] = [
     "later.css",
     "later.wasm",
     "picture.js",
+    "review.js",
+    "review.wasm",
+    "reviewer.js",
     "screen.js",
     "screenshot.png",
     "shared.wasm",

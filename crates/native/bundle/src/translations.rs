@@ -1,4 +1,5 @@
-//! Builds the page's translation tables: one per language, and a pseudo-locale for tests.
+//! Builds the page's translation tables for each language and for a pseudo-locale: one for the search,
+//! and one for the rest.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -6,7 +7,7 @@ use std::path::Path;
 use anyhow::{Result, anyhow};
 use xtask::tidy::Source;
 use xtask::translations::{
-    CHEAT_SHEET, DIR, DRILLS_DIR, LANGUAGES, SCRIPTS, SOURCE_DIRS, catalogue, extract_texts,
+    ANSWER_FILES, DIR, is_for_answers, DRILLS_DIR, LANGUAGES, SCRIPTS, SOURCE_DIRS, catalogue, extract_texts,
     language_code,
 };
 use xtask::workspace::files_below;
@@ -28,22 +29,27 @@ pub(crate) fn read_languages(root: &Path) -> Result<Vec<(String, String)>> {
 /// When a file cannot be read.
 pub(crate) fn build_tables(root: &Path) -> Result<Files> {
     let mut sources = Vec::new();
-    for dir in SOURCE_DIRS.iter().chain(&[DIR, DRILLS_DIR]) {
+    for dir in SOURCE_DIRS.iter().chain(&[DRILLS_DIR]) {
         for path in files_below(&root.join(dir))? {
             sources.push(Source::read(root, &path)?);
         }
     }
-    for name in ["index.html", CHEAT_SHEET].into_iter().chain(SCRIPTS) {
+    for name in ["index.html"].into_iter().chain(SCRIPTS).chain(ANSWER_FILES) {
         sources.push(Source::read(root, &root.join(name))?);
     }
-    let pseudo = extract_texts(&sources).into_keys().map(|english| {
-        let other = primitives::pseudo_localise(&english);
-        (english, other)
-    });
-    let mut tables = Files::from([build_table(PSEUDO, &pseudo.collect())]);
-    for (name, source) in sources.iter().filter_map(|source| Some((language_code(source)?, source)))
-    {
-        tables.extend([build_table(name, &parse_catalogue(source)?)]);
+    let mut catalogues = read_catalogues(root)?;
+    let (for_answers, others): (Vec<_>, Vec<_>) = sources.into_iter().partition(|it| is_for_answers(&it.path));
+    let parts = [("answers.", extract_texts(&for_answers)), ("", extract_texts(&others))];
+    let texts = parts.iter().flat_map(|it| it.1.keys());
+    catalogues.insert(PSEUDO.into(), texts.map(|it| (it.clone(), primitives::pseudo_localise(it))).collect());
+
+    let mut tables = Files::new();
+    for (code, translations) in &catalogues {
+        for (prefix, texts) in &parts {
+            let mut own = translations.clone();
+            own.retain(|english, _| texts.contains_key(english));
+            tables.insert(format!("words/{prefix}{code}.tsv"), catalogue::to_table(&own).into_bytes());
+        }
     }
     Ok(tables)
 }
@@ -64,6 +70,4 @@ pub(crate) fn parse_catalogue(source: &Source) -> Result<catalogue::Translations
     catalogue::parse(&source.text).map_err(|error| anyhow!("{}: {error}", source.path))
 }
 
-fn build_table(name: &str, translations: &catalogue::Translations) -> (String, Vec<u8>) {
-    (format!("words/{name}.tsv"), catalogue::to_table(translations).into_bytes())
-}
+

@@ -4,9 +4,11 @@ use std::fmt::Write;
 use std::path::PathBuf;
 
 use anyhow::{Context, Result};
+use lab::{InProcess, Lab, LabEvent};
+use look_up::review::{Level, Outcome, Review};
 use primitives::Sentence;
 use proto::Profile;
-use review::{Level, Outcome, Review};
+use review::{Progress, Reply, Request, Reviewer};
 use serde_json::{Value, json};
 
 use crate::args::OptionKind;
@@ -41,9 +43,9 @@ pub(crate) fn run(args: &Args) -> Result<u8> {
     let profile =
         args.profile.as_deref().map(|it| Profile::parse(it).with_context(unknown)).transpose()?;
     let path = Some(args.file.as_path()).filter(|it| it.as_os_str() != "-");
-    let text = input::read_text_up_to(path, review::BYTES_MAX)?;
+    let text = input::read_text_up_to(path, look_up::BYTES_MAX)?;
 
-    let review = review::review(&text, profile);
+    let review = review(&text, profile)?;
     if args.json {
         outln!("{:#}", to_json(&review))?;
     } else {
@@ -54,6 +56,32 @@ pub(crate) fn run(args: &Args) -> Result<u8> {
         Some(_) if review.has_fault() => STATUS_FAULT,
         Some(_) => 0,
     })
+}
+
+fn review(text: &str, profile: Option<Profile>) -> Result<Review> {
+    let mut reviewer = Reviewer::new(text, profile);
+    let mut session = None;
+    let mut reply = Reply::default();
+    loop {
+        match (reviewer.resume(std::mem::take(&mut reply)), &mut session) {
+            (Progress::Done(review), _) => return Ok(review),
+            (Progress::Needs(Request::Boot(options)), session) => {
+                *session = Some(InProcess::new(Lab::try_new(options)?));
+            }
+            (Progress::Needs(Request::Run { input, until_ms }), Some(session)) => {
+                input.map(|it| session.lab_mut().try_apply(it)).transpose()?;
+                session.run_until(until_ms * 1000);
+                reply.finished = session.take_events().into_iter().find_map(|event| match event {
+                    LabEvent::Done { code, output, .. } => Some((code, output)),
+                    _ => None,
+                });
+            }
+            (Progress::Needs(Request::Ask(query)), Some(session)) => {
+                reply.answer = session.lab().ask_timeline(&query);
+            }
+            (Progress::Needs(_), None) => unreachable!("a review begins with a boot"),
+        }
+    }
 }
 
 fn format_sentences(sentences: &[Sentence]) -> String {
@@ -125,4 +153,31 @@ fn format_report(text: &str, review: &Review) -> Result<String, std::fmt::Error>
         writeln!(report, "{claim}: {}", if is_true { "yes" } else { "no" })?;
     }
     Ok(report)
+}
+
+#[cfg(test)]
+mod tests {
+    use session_format::Session;
+
+    use super::*;
+
+    #[test]
+    fn the_opened_machines_work_as_in_the_review_and_their_link_has_nothing_of_the_file() {
+        for (name, secret) in [("06-guide-step.sh", "10.90.0."), ("08-etcd.service", "/var/lib")] {
+            let text = test_support::read_recording(&format!("data/own-files/{name}"));
+            let Review { setup: Some(setup), outcome: Some(outcome), .. } = review(&text, None).unwrap() else {
+                panic!("{name}")
+            };
+            let session = Session::from_setup(setup.options, &setup.script, setup.time_us);
+            let log = &session.branches[0].log;
+            let mut run = InProcess::new(Lab::try_new(log.options.clone()).unwrap());
+            run.replay(log);
+            let (status, _) = run.exec("systemctl is-active etcd", 2 * log.end_us).unwrap();
+            assert_eq!(status == 0, outcome.starts, "{name}");
+
+            let shared = session_format::link::encode(&session);
+            let shared = format!("{:?}", session_format::decode(&format!("#{shared}")).session.unwrap());
+            assert!(text.contains(secret) && !shared.contains(secret), "{shared}");
+        }
+    }
 }

@@ -75,7 +75,7 @@ pub struct Module {
 }
 
 /// Every module, in the order in which `cargo xtask serve` compiles them.
-pub const MODULES: [Module; 10] = [
+pub const MODULES: [Module; 11] = [
     Module {
         file: "lab.wasm",
         package: "lab-wasm",
@@ -129,6 +129,13 @@ pub const MODULES: [Module; 10] = [
         glue: Some(Glue::Factory),
         request_timeout: Some(Duration::from_secs(600)),
     },
+    // Runs a configuration that is pasted into the search.
+    Module {
+        file: "review.wasm",
+        package: "review-wasm",
+        glue: Some(Glue::Factory),
+        request_timeout: Some(Duration::from_secs(600)),
+    },
     // The snapshot explorer, which has a worker of its own.
     Module {
         file: "inspect.wasm",
@@ -144,7 +151,7 @@ pub const MODULES: [Module; 10] = [
 pub(crate) const OPTIMISED_BUILDS: [&[&str]; 4] = [
     &["ui", "course-wasm", "why-wasm"],
     &["lab-wasm", "kube-wasm"],
-    &["console-wasm", "inspect-wasm", "runbook-wasm"],
+    &["console-wasm", "inspect-wasm", "review-wasm", "runbook-wasm"],
     &["jq-wasm", "flags-wasm"],
 ];
 

@@ -3,7 +3,7 @@
 //! A text is a literal inside `say(...)`, `plural(...)`, `texts(...)` or the first argument of
 //! `fill(...)` in Rust, a literal inside `say(...)` in [`SCRIPTS`], or the content of a `data-say`
 //! element in `index.html`.
-//! The cheat sheet and the built-in drills have texts too.
+//! The built-in drills and the search's data have texts too.
 //! Each language is a gettext catalogue under `web/words/`, which crate `bundle` turns into a table.
 
 use crate::tidy::Source;
@@ -30,7 +30,8 @@ const TRANSLATION_FUNCTIONS: [(&str, Arguments); 5] = [
     ("texts", Arguments::All),
 ];
 /// The directories of the Rust sources whose texts the page translates.
-pub const SOURCE_DIRS: [&str; 16] = [
+pub const SOURCE_DIRS: [&str; 17] = [
+    REVIEW_DIR,
     "crates/course/lesson-data/src/",
     "crates/course/judge/src/",
     "crates/sim/cluster/src/",
@@ -58,8 +59,15 @@ pub const SCRIPTS: [&str; 5] = [
     "web/picture.js",
 ];
 
-/// The cheat sheet, whose topics, tasks and reasons the page translates.
-pub const CHEAT_SHEET: &str = "web/cheats.tsv";
+pub const CHEAT_SHEET: &str = "crates/course/look-up/cheats.tsv";
+pub const COMMAND_FLAGS: &str = "crates/course/look-up/command-flags.tsv";
+pub const TOOLS: &str = "crates/course/look-up/tools.tsv";
+pub const ERRORS: &str = "docs/errors.md";
+pub const GLOSSARY: &str = "docs/glossary.md";
+const FLAGS: &str = "crates/os/flag-table/flags.tsv";
+const REVIEW_DIR: &str = "crates/lab/review/src/";
+/// The search's data.
+pub const ANSWER_FILES: [&str; 6] = [CHEAT_SHEET, COMMAND_FLAGS, TOOLS, ERRORS, GLOSSARY, FLAGS];
 /// The built-in drills.
 pub const DRILLS_DIR: &str = "lessons/drills/";
 /// The list of languages.
@@ -68,13 +76,34 @@ pub const LANGUAGES: &str = "web/words/languages.tsv";
 /// Maps each English text to its first use, as `path:line`.
 pub type Texts = BTreeMap<String, String>;
 
+/// Whether only the search needs the file's texts, so that a first visit can do without them.
+pub fn is_for_answers(path: &str) -> bool {
+    ANSWER_FILES.contains(&path) || path.starts_with(REVIEW_DIR)
+}
+
 /// All texts of the page.
 pub fn extract_texts(sources: &[Source]) -> Texts {
     let mut texts = Texts::new();
     for source in sources {
         let found = match source.path.as_str() {
             "index.html" => extract_from_html(&source.text),
-            CHEAT_SHEET => extract_from_cheat_sheet(&source.text),
+            CHEAT_SHEET => extract_cells(&source.text, |at, cell| cell.strip_prefix("- ").or((at < 2).then_some(cell))),
+            COMMAND_FLAGS => extract_cells(&source.text, |at, cell| (at == 2).then_some(cell)),
+            TOOLS => extract_cells(&source.text, |at, cell| (at == 1).then_some(cell)),
+            FLAGS => extract_cells(&source.text, |at, cell| (at >= 6).then_some(cell)),
+            GLOSSARY => {
+                let terms = source.text.split("## Activities").next().unwrap_or_default();
+                let rows = terms.lines().filter(|it| it.starts_with("| ") && !it.starts_with("| Term | Meaning"));
+                rows.flat_map(|it| it.trim_matches(['|', ' ']).split(" | ")).map(|it| (0, it.into())).collect()
+            }
+            ERRORS => {
+                let mut found = Vec::new();
+                translate_prose(&source.text, &mut |text| {
+                    found.push((0, text.to_string()));
+                    String::new()
+                });
+                found
+            }
             path if path.starts_with(DRILLS_DIR) => extract_from_drills(&source.text),
             path if SCRIPTS.contains(&path) => extract_from_js(&source.text),
             path if source.is_rust() && SOURCE_DIRS.iter().any(|place| path.starts_with(place)) => {
@@ -201,11 +230,32 @@ fn extract_from_js(text: &str) -> Vec<(usize, String)> {
     starts.filter_map(literal).collect()
 }
 
-fn extract_from_cheat_sheet(text: &str) -> Vec<(usize, String)> {
-    let rows = text.lines().filter(|line| line.contains('\t'));
-    let cells = rows.flat_map(|row| row.split('\t').enumerate());
-    let texts = cells.filter_map(|(at, cell)| cell.strip_prefix('-').or((at < 2).then_some(cell)));
-    texts.filter(|text| needs_translation(text)).map(|text| (0, text.trim().into())).collect()
+fn extract_cells(table: &str, pick: fn(usize, &str) -> Option<&str>) -> Vec<(usize, String)> {
+    let rows = table.lines().filter(|line| !line.starts_with('#'));
+    let texts = rows.flat_map(|row| row.split('\t').enumerate()).filter_map(|(at, cell)| pick(at, cell));
+    texts.filter(|text| needs_translation(text)).map(|text| (0, text.into())).collect()
+}
+
+/// Translates the page of errors, in which a paragraph is one line. A bold label before it is a text of its
+/// own. Code, comments and the errors' headings stay.
+pub fn translate_prose(markdown: &str, translate: &mut dyn FnMut(&str) -> String) -> String {
+    let mut page = String::new();
+    let mut is_code = false;
+    for line in markdown.lines() {
+        let is_fence = line.starts_with("```");
+        is_code ^= is_fence;
+        if is_code || is_fence || line.is_empty() || line.starts_with("### ") || line.starts_with("<!--") {
+            page += line;
+        } else if let Some((label, text)) = line.strip_prefix("**").and_then(|it| it.split_once("** ")) {
+            let text = if label == "Check." { text.into() } else { translate(text) };
+            page += &format!("{} {text}", translate(&format!("**{label}**")));
+        } else {
+            let text = line.trim_start_matches(['#', ' ']);
+            page.extend([&line[..line.len() - text.len()], &translate(text)]);
+        }
+        page.push('\n');
+    }
+    page
 }
 
 /// The texts of a file of drills. Each is one line, in double quotes.

@@ -152,6 +152,14 @@ pub(crate) fn count_explanation(update: &mut LessonUpdate<'_>) {
     }
 }
 
+/// An incident is then no longer solved unaided.
+pub(crate) fn count_look_up(update: &mut LessonUpdate<'_>) {
+    match update.learning().category() {
+        lesson_data::library::Category::Incidents => record_help(update),
+        _ => count_explanation(update),
+    }
+}
+
 /// Changes the progress, and stores it with the learner's place.
 pub(super) fn save_progress(update: &mut LessonUpdate<'_>, change: impl FnOnce(&mut Progress)) {
     let place = update.learning().lesson_and_step();

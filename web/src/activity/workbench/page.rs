@@ -6,7 +6,6 @@ use super::library::Library;
 use super::settings::Settings;
 use crate::activity::learner::Learner;
 use crate::session::section::Section;
-use crate::terminal::cheat_sheet::CheatSheetState;
 use crate::terminal::line_editor::History;
 use crate::views::{Tab, View};
 use crate::widgets::ByIdentity;
@@ -22,7 +21,6 @@ pub(crate) struct PageState {
     pub(crate) settings: Settings,
     /// The last text inserted into the input line from elsewhere, with a sequence number.
     pub(crate) insert: Option<Rc<(u64, String)>>,
-    pub(crate) cheat_sheet: Rc<CheatSheetState>,
     /// The pane that a small screen shows.
     pub(crate) pane: Pane,
     /// The open detail tab.
@@ -88,7 +86,6 @@ pub(crate) enum Dialog {
 #[derive(Clone, Debug)]
 pub(crate) enum PageEvent {
     Settings(Settings),
-    CheatSheet(CheatSheetState),
     Library(Rc<Library>),
     PresenterWindow(Option<ByIdentity<web_sys::Window>>),
     Section(Section),
@@ -139,7 +136,6 @@ impl PageState {
     pub(crate) fn reduce(&mut self, event: PageEvent) {
         match event {
             PageEvent::Settings(settings) => self.settings = settings,
-            PageEvent::CheatSheet(cheats) => self.cheat_sheet = Rc::new(cheats),
             PageEvent::Library(library) => self.library = library,
             PageEvent::PresenterWindow(window) => self.presenter_window = window,
             PageEvent::View(view) => self.chosen_view = view,

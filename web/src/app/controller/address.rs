@@ -9,6 +9,7 @@ use crate::activity::link::Link;
 use crate::activity::workbench::page::{Dialog, PageEvent};
 use crate::app::share::save::{load_resumable, offer_last_session};
 use crate::app::share::{Source, linked_fragment, open_session};
+use crate::browser::boot;
 use crate::browser::site::page_address;
 use crate::browser::storage::Stores;
 use crate::session::links::with_lessons;
@@ -45,12 +46,22 @@ pub(crate) fn update_url(controller: &Rc<Controller>) {
 }
 
 fn write_url(controller: &Controller, is_new_entry: bool) {
+    // The page never writes a search into its address, but keeps the one that it was opened with.
+    let library = Rc::clone(&controller.state().page.library);
+    if has_look_up() && library.is_searching() && boot::get("lookUp") == library.query {
+        return;
+    }
+
     let url = page_url(controller);
     let _ = if is_new_entry {
         history().push_state_with_url(&JsValue::NULL, "", Some(&url))
     } else {
         history().replace_state_with_url(&JsValue::NULL, "", Some(&url))
     };
+}
+
+fn has_look_up() -> bool {
+    crate::browser::site::query_with_class().split(['?', '&', '=']).any(|it| it == "look-up")
 }
 
 /// Ends an activity and shows a section. The playground in between gets no entry in the history.
@@ -63,7 +74,7 @@ pub(crate) fn leave_for(controller: &Rc<Controller>, section: Section) {
 
 /// Updates the address if it names another section than the page shows.
 pub(crate) fn follow_section(controller: &Rc<Controller>) {
-    if shown_params().section != controller.state().page.library.section {
+    if has_look_up() || shown_params().section != controller.state().page.library.section {
         update_url(controller);
     }
 }

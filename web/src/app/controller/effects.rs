@@ -202,6 +202,11 @@ fn handle_page_request(controller: &Rc<Controller>, request: PageRequest) {
     match request {
         PageRequest::Open(link) => open_link(controller, link),
         PageRequest::OpenStored(key) => save::resume_stored_session(controller, &key),
+        PageRequest::OpenSession(text) => {
+            super::address::push_history_entry();
+            controller.dispatch(Event::Show(Pane::Console));
+            crate::app::share::open_session(controller, crate::app::share::Source::File(text), false);
+        }
         PageRequest::OpenSection(section) => open_section(controller, section),
         PageRequest::Report(section, text) => {
             open_section(controller, section);

@@ -1,6 +1,5 @@
 //! The page header: the four places, the search field, Share and the menu.
 
-use super::cheat_sheet::open_cheat_sheet;
 use super::language_select::render_language_select;
 use super::nav::render_nav;
 use crate::activity::link::Link;
@@ -11,6 +10,7 @@ use crate::app::controller::new_cluster::switch_profile;
 use crate::app::share::open_share;
 use crate::app::share::resume::{render_resume_chip, render_way_back};
 use crate::browser::dom::field_value;
+use crate::browser::fetch::fetch;
 use crate::browser::language::{fill, say};
 use crate::session::section::Place;
 use crate::session::stored::Summary;
@@ -81,21 +81,36 @@ pub(crate) fn Header(props: &Props) -> Html {
 
 fn render_search_field(props: &Props) -> Html {
     let controller = props.controller.clone();
-    let oninput = Callback::from(move |event: InputEvent| {
-        let query = field_value(&event);
+    let search = Callback::from(move |query| {
         controller.change_state(|it| Rc::make_mut(&mut it.page.library).query = query);
     });
+    let oninput = search.reform(|event: InputEvent| {
+        // Of a pasted file it shows the first line.
+        event.target_unchecked_into::<web_sys::Element>().set_scroll_top(0);
+        field_value(&event)
+    });
+    let onkeydown = move |event: KeyboardEvent| match event.key().as_str() {
+        _ if event.is_composing() => {}
+        "Enter" if !event.shift_key() => event.prevent_default(),
+        "Escape" => search.emit(String::new()),
+        _ => {}
+    };
     html! {
-        <input
-            type="search"
-            autocapitalize="off"
-            spellcheck="false"
-            aria-label={say("Search topics, commands or error messages")}
-            placeholder={say("Topic, command or error")}
-            value={props.controller.state().page.library.query.clone()}
-            data-testid="library-search"
-            {oninput}
-        />
+        <div role="search">
+            <textarea
+                rows="1"
+                wrap="off"
+                enterkeyhint="search"
+                autocapitalize="off"
+                spellcheck="false"
+                aria-label={say("Search for an error, a flag or a topic, or paste a file")}
+                placeholder={say("Error, flag, topic or file")}
+                value={props.query.clone()}
+                data-testid="library-search"
+                {oninput}
+                {onkeydown}
+            />
+        </div>
     }
 }
 
@@ -125,8 +140,9 @@ fn render_items(props: &Props, release: &NodeRef) -> Html {
                 </div>
             }) }
             <div class="menu-group">
-                { button("cheats-button", say("Cheat sheet"))
-                    .on_click(controller.on_click(open_cheat_sheet)) }
+                { open("cheats-button", say("Cheat sheet"), Dialog::CheatSheet) }
+                { button("flags-button", say("Explain the flags"))
+                    .on_click(|_| fetch("explainFlags", None, drop)) }
                 { open("honest-button", say("What is real"), Dialog::WhatIsReal) }
                 { open("help-button", say("Help"), Dialog::Help) }
                 <label>{ say("Language") }{ render_language_select(controller, "language") }</label>

@@ -3,7 +3,6 @@
 pub(crate) mod action_bar;
 pub(crate) mod attached;
 pub(crate) mod banner;
-pub(crate) mod cheat_sheet;
 pub(crate) mod chrome;
 mod dividers;
 pub(crate) mod header;
@@ -146,7 +145,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
     use_second_module(controller, state.needs_second_module());
     use_reports(controller, &state);
     // Whatever shows a pane also closes the section.
-    use_watch(state.page.library.section, controller.clone(), move |_, controller| {
+    let library = &state.page.library;
+use_watch((library.section, library.is_searching()), controller.clone(), move |_, controller| {
         follow_section(&controller)
     });
 
@@ -277,7 +277,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
             { lazy(LazyComponent::Share) }
             { lazy(LazyComponent::Work) }
             { lazy_if(!has_story, LazyComponent::SeekProgress) }
-            { lazy(LazyComponent::CheatSheet) }
+            { lazy(LazyComponent::Search) }
         </div>
     }
 }

@@ -5,6 +5,7 @@
 
 pub(crate) mod ahead;
 pub(crate) mod course;
+pub(crate) mod search;
 pub(crate) mod view;
 
 use crate::activity::handle::ActivityHandle;

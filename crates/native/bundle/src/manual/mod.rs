@@ -1,8 +1,9 @@
 //! Builds `manual/` from the pages and examples in `docs/`, and all Markdown files that they link to.
 //!
 //! The tables under "Documentation" in `docs/README.md` are the navigation. The pages have no hashes
-//! in their names, so that people can link to them. `pages.json` has them all once more, for the
-//! search, and its hashed copy is what the service worker stores.
+//! in their names, so that people can link to them. `pages.json` has them all once more, and
+//! its hashed copy is what the service worker stores. The page of errors is also published in each of the
+//! page's languages.
 
 mod navigation;
 mod page;
@@ -13,7 +14,10 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, ensure};
+use lesson::Scene;
+use look_up::Section;
 use site::names::hashed_name;
+use xtask::translations::{ERRORS, translate_prose};
 use xtask::workspace::files_below;
 
 use self::page::Page;
@@ -36,7 +40,7 @@ pub(crate) fn build(
     root: &Path,
     names: &BTreeMap<String, String>,
 ) -> Result<Vec<(String, String, Vec<u8>)>> {
-    let mut pages = read_pages(root, HOME)?;
+    let mut pages = read_pages(root, HOME, &read_scenes(root)?)?;
     let mut names = names.clone();
     let mut files = Vec::new();
     let style = read(root, "web/styles/base.css")? + &read(root, "web/manual/manual.css")?;
@@ -68,8 +72,7 @@ pub(crate) fn build(
     let mut all = BTreeMap::new();
     for (path, page) in &pages {
         let html = template
-            .replace("{language}", path.rsplit('/').next().and_then(language).unwrap_or("en"))
-            .replace("{audience}", navigation::audience(&groups, path))
+            .replace("{language}", language(path))
             .replace("{title}", &escape(&page.title))
             .replace("{examples}", &page.embed_tag())
             .replace("{navigation}", &navigation::render(&groups, path, page))
@@ -118,23 +121,50 @@ fn read_examples(root: &Path, paths: &[String]) -> Result<String> {
     Ok(markdown)
 }
 
-/// Follows the links from `start` and from every page in `docs/`.
-fn read_pages(root: &Path, start: &str) -> Result<Pages> {
+pub(crate) fn read_scenes(root: &Path) -> Result<Vec<Scene>> {
     let lessons = publish::read(&root.join("lessons"))?;
     let texts = lessons.texts().map(|(path, text)| (path.into(), text.into())).collect();
-    let scenes = lesson::compile_scenes(&texts).map_err(|problems| anyhow!("{problems:?}"))?;
+    lesson::compile_scenes(&texts).map_err(|problems| anyhow!("{problems:?}"))
+}
+
+/// The sections of all pages for the search, and first those for users.
+pub(crate) fn list_sections(root: &Path, scenes: &[Scene]) -> Result<Vec<Section>> {
+    let pages = read_pages(root, HOME, scenes)?;
+    let groups = navigation::read_groups(&read(root, HOME)?, &pages);
+    let mut pages = Vec::from_iter(&pages);
+    pages.sort_by_key(|(path, _)| !navigation::is_for_users(&groups, path));
+    let sections = pages.into_iter().flat_map(|(path, page)| {
+        page.headings.iter().map(|heading| Section {
+            url: format!("{}#{}", page_name(path), heading.id),
+            language: language(path).into(),
+            page: page.title.clone(),
+            heading: heading.text.clone(),
+            words: look_up::index_words(&format!("{} {}", page.title, heading.section_text)),
+        })
+    });
+    Ok(sections.collect())
+}
+
+/// Follows the links from `start` and from every page in `docs/`.
+fn read_pages(root: &Path, start: &str, scenes: &[Scene]) -> Result<Pages> {
     let mut queue = vec![start.to_owned()];
     for path in files_below(&root.join("docs"))? {
         queue.push(path.strip_prefix(root)?.to_string_lossy().replace('\\', "/"));
     }
-    let examples = Page::render(EXAMPLES, &read_examples(root, &queue)?, &scenes)?;
+    let examples = Page::render(EXAMPLES, &read_examples(root, &queue)?, scenes)?;
     let mut pages = Pages::from([(EXAMPLES.to_owned(), examples)]);
     while let Some(path) = queue.pop() {
         if path.ends_with(".md") && !pages.contains_key(&path) && root.join(&path).is_file() {
-            let page = Page::render(&path, &read(root, &path)?, &scenes).context(path.clone())?;
+            let page = Page::render(&path, &read(root, &path)?, scenes).context(path.clone())?;
             queue.extend(page.links.keys().filter(|it| page::lesson_id(it).is_none()).cloned());
             pages.insert(path, page);
         }
+    }
+    for (code, words) in crate::translations::read_catalogues(root)? {
+        let path = ERRORS.replace(".md", &format!(".{code}.md"));
+        let translate = &mut |text: &str| words.get(text).map_or(text, String::as_str).to_string();
+        let page = Page::render(&path, &translate_prose(&read(root, ERRORS)?, translate), scenes)?;
+        pages.insert(path, page);
     }
     Ok(pages)
 }
@@ -158,9 +188,10 @@ fn page_name(path: &str) -> String {
     stem.to_ascii_lowercase().replace(|c: char| !c.is_ascii_alphanumeric(), "-") + ".html"
 }
 
-/// The language of a translated page such as `errors.zh.md`.
-fn language(name: &str) -> Option<&str> {
-    Some(name.strip_suffix(".md")?.rsplit_once('.')?.1)
+/// `zh` for `errors.zh.md`.
+fn language(path: &str) -> &str {
+    let stem = path.rsplit('/').next().and_then(|it| it.strip_suffix(".md"));
+    stem.and_then(|it| it.rsplit_once('.')).map_or("en", |it| it.1)
 }
 
 fn escape(text: &str) -> String {
@@ -174,7 +205,7 @@ mod tests {
     #[test]
     fn every_link_in_the_readme_and_the_manual_has_a_target() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
-        let pages = read_pages(&root, "README.md").unwrap();
+        let pages = read_pages(&root, "README.md", &read_scenes(&root).unwrap()).unwrap();
         let mut broken = Vec::new();
         for (from, page) in &pages {
             for (path, fragments) in &page.links {
@@ -184,7 +215,7 @@ mod tests {
                 broken.extend(
                     fragments.iter().filter(is_missing).map(|id| format!("{from}: {path}#{id}")),
                 );
-                if !root.join(path).exists() {
+                if !root.join(path).exists() && path != from {
                     broken.push(format!("{from}: {path}"));
                 }
             }
@@ -222,8 +253,8 @@ mod tests {
     fn every_linked_function_is_in_the_linked_file() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
         let mut count = 0;
-        for path in read_pages(&root, "README.md").unwrap().keys().filter(|it| it.ends_with(".md"))
-        {
+        let pages = read_pages(&root, "README.md", &read_scenes(&root).unwrap()).unwrap();
+for path in pages.keys().filter(|it| root.join(it).is_file()) {
             // A link has the form [`Type::name()`](path).
             let markdown = read(&root, path).unwrap();
             for link in markdown.split("[`").skip(1) {

@@ -44,13 +44,11 @@ pub(super) fn read_groups(readme: &str, pages: &Pages) -> Vec<Group> {
     groups
 }
 
-/// The search lists the pages for `users` first.
-pub(super) fn audience(groups: &[Group], path: &str) -> &'static str {
-    let is_for_users = groups
+pub(super) fn is_for_users(groups: &[Group], path: &str) -> bool {
+    groups
         .iter()
         .filter(|group| group.title != CONTRIBUTORS && group.title != UNLISTED)
-        .any(|group| group.entries.iter().any(|entry| entry.path == path));
-    if is_for_users { "users" } else { "others" }
+        .any(|group| group.entries.iter().any(|entry| entry.path == path))
 }
 
 impl Entry {

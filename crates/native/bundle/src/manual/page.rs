@@ -28,6 +28,8 @@ pub(super) struct Heading {
     pub(super) level: usize,
     pub(super) id: String,
     pub(super) text: String,
+    /// The words from the heading up to the next one.
+    pub(super) section_text: String,
 }
 
 impl Page {
@@ -39,6 +41,9 @@ impl Page {
         let mut after_block = String::new();
         let mut is_in_source_link = false;
         for (at, event) in events.iter().enumerate() {
+            if let (Event::Text(text) | Event::Code(text), Some(heading)) = (event, page.headings.last_mut()) {
+                heading.section_text.extend([text, " "]);
+            }
             if is_in_source_link {
                 is_in_source_link = *event != Event::End(TagEnd::Link);
                 continue;
@@ -120,7 +125,7 @@ impl Page {
             number += 1;
             id = format!("{slug}-{number}");
         }
-        self.headings.push(Heading { level, id: id.clone(), text });
+        self.headings.push(Heading { level, id: id.clone(), text, section_text: String::new() });
         id
     }
 

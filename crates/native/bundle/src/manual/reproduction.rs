@@ -16,7 +16,7 @@ const KUBERNETES_START_US: u64 = 90_000_000;
 ///
 /// # Errors
 /// A setting or its scene is unknown.
-pub fn link<'s>(
+pub(crate) fn link<'s>(
     script: &str,
     settings: impl Iterator<Item = (&'s str, &'s str)>,
     scenes: &[Scene],

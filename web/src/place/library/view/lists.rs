@@ -1,6 +1,6 @@
 //! The section Commands with its drills by topic, and the search results.
 
-use super::{Listing, Props, render_head, render_row};
+use super::{Listing, Props, render_row};
 use crate::activity::drill::practice::PracticePage;
 use crate::activity::learner::LearnerEvent;
 use crate::browser::language::{fill, fill_plural, say, translate};
@@ -83,7 +83,8 @@ impl Listing<'_> {
         button(testid, say("Practise this topic")).class("link-like").on_click(onclick)
     }
 
-    pub(super) fn render_search_results(&self, query: &str) -> Html {
+    /// One row for each kind of activity.
+    pub(crate) fn render_search_results(&self, query: &str) -> Vec<Html> {
         let hits = self.contents.search(query, &self.language);
         let results = |count: usize| fill_plural(count as u64, "{0} result", "{0} results");
         let group = |(category, title): (Category, &'static str)| {
@@ -94,19 +95,7 @@ impl Listing<'_> {
             (count > 0)
                 .then(|| render_row("of-results", say(title).into(), results(count).into(), cards))
         };
-        let (class, status) = match hits.len() {
-            0 => {
-                ("library-intro", fill("No lesson, drill or scene matches. Try fewer words.", &[]))
-            }
-            count => ("unseen", results(count)),
-        };
-        html! {
-            <div key="results">
-                { render_head(say("Search results"), "".into(), Html::default()) }
-                <p {class} role="status">{ status }</p>
-                <div>{ for CATEGORIES.into_iter().filter_map(group) }</div>
-            </div>
-        }
+        CATEGORIES.into_iter().filter_map(group).collect()
     }
 
     fn render_search_hit(&self, hit: &SearchHit<'_>) -> Option<Html> {

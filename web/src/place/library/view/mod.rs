@@ -8,7 +8,8 @@ mod lists;
 mod scenarios;
 mod teach;
 
-use super::{load_translated_documents, with_library};
+use super::{load_translated_documents, search, with_library};
+use crate::activity::explanation::LookUp;
 use crate::activity::Activity;
 use crate::activity::guide::review::render_review_button;
 use crate::activity::handle::{ActivityHandle, PageRequest};
@@ -67,6 +68,7 @@ pub(crate) fn render_library(page: &ActivityHandle, state: &State) -> Html {
                         page={page.clone()}
                         {library}
                         learner={&state.page.learner}
+                        look_up={state.look_up()}
                         running={render_running(page, state)}
                     />
                 }) }
@@ -98,16 +100,17 @@ fn render_tabs(page: &ActivityHandle, shown: Option<Section>) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-struct Props {
-    page: ActivityHandle,
-    library: Rc<Library>,
+pub(super) struct Props {
+    pub(super) page: ActivityHandle,
+    pub(super) library: Rc<Library>,
     learner: Rc<Learner>,
+    pub(super) look_up: LookUp,
     /// The ways back to activities that are still running.
     running: Html,
 }
 
 /// Everything that the lists and cards are drawn from.
-struct Listing<'l> {
+pub(super) struct Listing<'l> {
     page: &'l ActivityHandle,
     learner: &'l Rc<Learner>,
     library: &'l Rc<Library>,
@@ -118,7 +121,7 @@ struct Listing<'l> {
 
 #[component]
 fn LibraryPage(props: &Props) -> Html {
-    let Props { page, library, learner, running } = props;
+    let Props { page, library, learner, running, .. } = props;
     let section = library.section.filter(|_| !library.is_searching());
     use_watch(section, page.clone(), move |_, page| {
         with_library(&page, |_| {});
@@ -132,6 +135,7 @@ fn LibraryPage(props: &Props) -> Html {
         place.iter().for_each(|_| focus(element_by_testid("library")));
     });
     let lists_drills = use_state(|| false);
+    let code = search::use_search(section.is_none());
 
     // Without the library's own file, the index alone still lists the lessons and scenes.
     let listing = Course::new(library, learner).map(|Course { index, contents, .. }| Listing {
@@ -154,6 +158,7 @@ fn LibraryPage(props: &Props) -> Html {
     });
 
     let lists = match (&listing, section) {
+        (listing, None) => search::render_results(code, props, listing.as_ref()),
         (_, Some(Section::Assignments | Section::Results)) => html! { <span hidden=true /> },
         (_, Some(Section::Commands)) => {
             lists::render_commands(props, listing.as_ref(), &lists_drills)
@@ -161,7 +166,6 @@ fn LibraryPage(props: &Props) -> Html {
         (None, _) => {
             html! { <p class="hint" hidden={error.is_some()}>{ say("Loading\u{2026}") }</p> }
         }
-        (Some(listing), None) => listing.render_search_results(&library.query),
         (Some(listing), Some(Section::Lessons)) => listing.render_lessons(library.audience),
         (Some(listing), Some(Section::Troubleshooting)) => listing.render_incidents(),
         (Some(listing), Some(Section::Exams)) => listing.render_exams(),
@@ -280,7 +284,7 @@ impl<'l> Listing<'l> {
 }
 
 /// A row of cards with its heading on the left.
-fn render_row(class: &'static str, title: Html, subtitle: Html, cards: Html) -> Html {
+pub(super) fn render_row(class: &'static str, title: Html, subtitle: Html, cards: Html) -> Html {
     html! {
         <section class={classes!("library-row", class)}>
             <div><h3>{ title }</h3><p>{ subtitle }</p></div>

@@ -21,6 +21,7 @@ const boot = (globalThis.etcdlabBoot = {
   spawnInspector,
   fetchAnswers,
   fetchDrills: () => fetchBytes('./lessons/drills.bin'),
+  fetchFaults: () => fetchBytes('./lessons/faults.bin'),
   fetchLessons,
   fetchLibrary: () => fetchBytes('./lessons/library.bin'),
   fetchPresentations,
@@ -137,6 +138,7 @@ function foreseeModules() {
   const activity = ['ui', 'shared', 'later', 'lab'];
   if (boot.attached) return [['ui'], []];
   if (has('look-up')) return [['ui', 'shared', 'later', 'inside'], ['lab', machines]];
+  if (has('troubleshoot')) return [[...activity, 'inside'], []];
   if (has('course', 'exam', 'assignment') || (location.hash.startsWith('#s=') && !hasKubernetes)) return [activity, []];
   if (has('story', 'class', 'lesson', 'puzzle', 'logs', 'practice', 'drill', 'incident') || location.hash) return [[...activity, machines], tools];
   return [['ui', 'lab', machines], [...tools, 'shared', 'later']];

@@ -95,6 +95,7 @@ function supplyLessons({ files, missing, fragment }, hasBuiltIn) {
   boot.courseFragment = fragment;
   boot.fetchLessons = async (file) => files.get(file || 'lessons/index.bin') ?? fetchOther(file);
   boot.fetchDrills = () => boot.fetchLessons('lessons/drills.bin');
+  boot.fetchFaults = () => boot.fetchLessons('lessons/faults.bin');
   boot.fetchLibrary = () => boot.fetchLessons('lessons/library.bin');
   boot.fetchPractice = () => boot.fetchLessons('lessons/practice.bin');
   document.documentElement.dataset.missing = missing;

@@ -40,7 +40,7 @@ export function review(boot, text, profile) {
     /** @param {{module: WebAssembly.Module}} loaded */
     async function start({ module }) {
       const bindings = create();
-      await bindings.init({ module_or_path: module });
+      await bindings({ module_or_path: module });
       if (isOver) return;
       const etcdlabReview = {
         restart() {

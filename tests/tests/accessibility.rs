@@ -145,7 +145,7 @@ fn the_page_has_no_serious_violation_in_its_states() {
         lab.find("[data-presenting=false]").wait();
         for (name, open, content) in [
             ("new cluster", "door-button", "[data-testid=scene-lost-quorum]"),
-            ("cheat sheet", "cheats-button", "[data-testid=cheats-search]"),
+            ("cheat sheet", "cheats-button", "[data-testid=cheats] tbody button"),
             ("what is real", "honest-button", "[data-testid=measure]"),
             ("your work", "work-button", "[data-testid=work-item]"),
         ] {

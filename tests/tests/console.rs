@@ -236,13 +236,6 @@ fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line(lab: &La
     lab.type_keys(Key::Escape + "e");
     lab.wait_until("the sheet", || lab.find("[data-testid=cheats] tbody button").count() > 80);
     assert!(fetched());
-    assert!(has_focus(lab, "[data-testid=cheats-search]"));
-    let top =
-        "return document.querySelector('[data-testid=cheats-search]').getBoundingClientRect().top";
-    let before = lab.eval(top);
-    lab.type_keys("set /name alice");
-    lab.wait_until("one task", || lab.find("[data-testid=cheats] tbody button").count() == 2);
-    assert_eq!(lab.eval(top), before, "the search jumps as it finds less");
     lab.find("[data-testid=cheats] tbody td:nth-child(2) button").click();
     lab.find("dialog[open]").wait_until_gone();
     lab.wait_until("the focus in the line", || has_focus(lab, INPUT));

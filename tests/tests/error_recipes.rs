@@ -32,7 +32,8 @@ fn each_link_produces_its_message_and_its_fix_works() {
         let line = printed.lines().rfind(|it| it.contains(message)).unwrap_or(message);
         let found = answers.look_up(&format!("etcd\n{line}"), &|it| it).errors;
         let first = found.first().map_or("", |it| it.entry.heading.as_str());
-        let expected = BETTER_ANSWERS.iter().find(|it| it.0 == heading).map_or(&**heading, |it| it.1);
+        let expected =
+            BETTER_ANSWERS.iter().find(|it| it.0 == heading).map_or(&**heading, |it| it.1);
         if first != expected {
             faults.push(format!("{heading}: the search gives {first:?} for {line}"));
         }
@@ -42,7 +43,9 @@ fn each_link_produces_its_message_and_its_fix_works() {
         let machine = machine.filter(|_| !log.options.machines.is_empty()).unwrap_or("client");
         let checked = run.exec_on(machine, &entry.check, log.end_us + COMMAND_US_MAX);
         let (status, output) = checked.expect(heading);
-        if !entry.check.is_empty() && (output.is_empty() || status > 125 || output.contains("not in this lab")) {
+        if !entry.check.is_empty()
+            && (output.is_empty() || status > 125 || output.contains("not in this lab"))
+        {
             faults.push(format!("{heading}: the check prints {output:?}"));
         }
 

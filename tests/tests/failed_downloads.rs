@@ -12,7 +12,7 @@ const SCENE: &str = "?scene=lost-quorum";
 const EMBEDDED: &str = "?seed=1&embed=full";
 
 /// A file, a visit that needs it, and a script that asks for it if the visit alone does not.
-const FILES: [(&str, &str, &str); 21] = [
+const FILES: [(&str, &str, &str); 22] = [
     ("jq.wasm", PLAIN, ""),
     ("ui.wasm", PLAIN, ""),
     ("lab.wasm", PLAIN, ""),
@@ -33,6 +33,7 @@ const FILES: [(&str, &str, &str); 21] = [
     ("course.css", PLAIN, "etcdlabBoot.previewLessons()"),
     ("course-compiler.wasm", PLAIN, "etcdlabBoot.loadModule('course-compiler')"),
     ("inspect.wasm", PLAIN, "etcdlabBoot.loadModule('inspect')"),
+    ("review.wasm", PLAIN, "etcdlabBoot.loadModule('review')"),
     ("runbook.wasm", PLAIN, "etcdlabBoot.loadModule('runbook')"),
 ];
 

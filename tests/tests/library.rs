@@ -1,7 +1,7 @@
 //! Browser tests of the places: their addresses, filters and search, and starting activities from them.
 
 use etcd_lab_tests::browser::{Key, LabPage};
-use etcd_lab_tests::user::{choose_file, enter_ok};
+use etcd_lab_tests::user::{choose_file, enter_ok, focus_console};
 use serde_json::json;
 
 fn eval_text(lab: &LabPage, expression: &str) -> String {
@@ -50,6 +50,57 @@ fn filters_and_search_find_lessons_drills_and_scenes() {
 }
 
 #[test]
+fn an_error_a_flag_and_a_file_get_answers_that_can_be_tried() {
+    let lab = LabPage::start();
+    lab.open("?look-up=rpc%20error%3A%20%3Cb%3E%20etcdserver%3A%20no%20leader");
+    lab.id("look-up-answer").wait_for_text("quorum");
+    lab.id("look-up-reproduce").click();
+    lab.id("console-log").wait_for_text("etcdserver: no leader");
+
+    lab.id("library-search").fill("quince 4711");
+    lab.find(".look-up-notice").wait_for_text("knows nothing");
+    assert!(!lab.id("look-up-answer").exists());
+
+    let unit = "ExecStart=/usr/bin/etcd --name=oak --initial-cluster=elm=http://localhost:2380";
+    lab.id("library-search").fill(unit);
+    lab.id("review-lines").wait_for_text("has no member of that name");
+    lab.id("library-search").fill(&unit.replace("elm", "oak"));
+    lab.id("review").wait_for_text("etcd starts");
+    lab.id("review-open").click();
+    lab.id("library").wait_until_gone();
+    lab.wait_for("the file's member", |state| state["members"][0]["name"] == "oak");
+    assert!(enter_ok(&lab, "systemctl cat etcd").contains("--name=oak"));
+
+    focus_console(&lab);
+    lab.type_keys(Key::F1 + "");
+    lab.id("flag-help").wait_for_text("ETCD_INITIAL_CLUSTER");
+    lab.assert_clean();
+}
+
+#[test]
+fn an_incident_counts_an_answer_as_a_hint_and_an_exam_explains_only_flags() {
+    let lab = LabPage::start();
+    let ask_for_a_flag_and_an_error = || {
+        lab.id("library-search").fill("--quota-backend-bytes");
+        lab.id("look-up-answer").wait_for_text("ETCD_QUOTA_BACKEND_BYTES");
+        lab.id("library-search").fill("etcdserver: no leader");
+        lab.id("look-up-answer").wait_until_gone();
+    };
+    lab.open("?incident=quota");
+    ask_for_a_flag_and_an_error();
+    lab.id("look-up-reveal").click();
+    lab.id("look-up-answer").wait_for_text("quorum");
+
+    lab.open("?exam=etcdctl");
+    lab.id("exam-start").click();
+    lab.find("[data-lesson^='exam.etcdctl']").wait();
+    ask_for_a_flag_and_an_error();
+    lab.find(".look-up-notice").wait_for_text("only flags");
+    assert!(!lab.id("look-up-reveal").exists());
+    lab.assert_clean();
+}
+
+#[test]
 fn the_library_keeps_the_running_lesson_and_the_address_and_title_follow() {
     let lab = LabPage::start();
     lab.open("?seed=1");
@@ -85,7 +136,7 @@ fn each_place_is_a_page_between_which_back_and_forward_move() {
     let pages = [
         ("lessons-button", "?lessons", "Lessons"),
         ("drills-button", "?practice", "Practise etcdctl"),
-        ("drill-incidents", "?practice=troubleshooting", "Incidents"),
+        ("drill-incidents", "?practice=troubleshooting", "Something is wrong"),
         ("drill-exams", "?practice=exams", "Mock exams"),
         ("drill-puzzles", "?practice=puzzles", "Raft puzzles"),
         ("teach-button", "?teach", "Demonstrations"),

@@ -75,9 +75,15 @@ fn every_file_flag_term_and_task_is_found() {
     let answers = answers();
     for row in test_support::read_recording("data/own-files/truth.tsv").lines().skip(1) {
         let name = row.split('\t').next().unwrap();
-        assert_eq!(summarise(&find(&test_support::read_recording(&format!("data/own-files/{name}")))), "file");
+        assert_eq!(
+            summarise(&find(&test_support::read_recording(&format!("data/own-files/{name}")))),
+            "file"
+        );
     }
-    for flag in flag_table::Program::ALL.into_iter().flat_map(|it| flag_table::parse(&answers.flag_table, it)) {
+    for flag in flag_table::Program::ALL
+        .into_iter()
+        .flat_map(|it| flag_table::parse(&answers.flag_table, it))
+    {
         for text in [Some(format!("--{}=1", flag.name)), flag.variable()].into_iter().flatten() {
             assert!(find(&text).flags.contains(&FoundFlag::Global(flag)), "{text}");
         }
@@ -87,13 +93,22 @@ fn every_file_flag_term_and_task_is_found() {
         let language = primitives::Language::parse(table);
         for term in &answers.terms {
             for name in language.say(&term.names).split([',', '、']) {
-                assert_eq!(answers.look_up(name, &|it| language.say(it)).term, Some(term), "{name}");
+                assert_eq!(
+                    answers.look_up(name, &|it| language.say(it)).term,
+                    Some(term),
+                    "{name}"
+                );
             }
         }
     }
     for task in &answers.tasks {
         assert!(task.commands.iter().any(Result::is_ok), "{task:?}");
-        for command in task.commands.iter().flatten().filter(|it| it.starts_with("etcdctl ") && !it.ends_with("--version")) {
+        for command in task
+            .commands
+            .iter()
+            .flatten()
+            .filter(|it| it.starts_with("etcdctl ") && !it.ends_with("--version"))
+        {
             assert!(!find(command).tasks.is_empty(), "{command}");
         }
     }

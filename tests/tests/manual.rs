@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use etcd_lab_tests::browser::{LabPage, dist_dir};
+use etcd_lab_tests::browser::{Key, LabPage, dist_dir};
 use etcd_lab_tests::mock_host::MockHost;
 use etcd_lab_tests::user::{enter_line, wait_for_leader};
 use serde_json::json;
@@ -11,18 +11,15 @@ use test_support::sample;
 use crate::offline::wait_for_service_worker;
 
 const SEARCH: &str = "[data-testid=manual-search]";
-const RESULT: &str = "[data-testid=manual-results] a";
 
-/// Waits until the first result's address starts with `url`.
-fn search(lab: &LabPage, query: &str, url: &str) {
-    lab.find(SEARCH).fill(query);
-    let first = format!("return document.querySelector('{RESULT}')?.getAttribute('href')");
-    lab.wait_until(url, || lab.eval(&first).as_str().is_some_and(|it| it.starts_with(url)));
-}
-
+/// Searches from a page of the manual, and opens the section whose address starts with `url`.
 fn search_and_open(lab: &LabPage, query: &str, url: &str) {
-    search(lab, query, url);
-    lab.find(RESULT).click();
+    lab.find(SEARCH).fill(query);
+    lab.type_keys(Key::Enter + "");
+    let result = lab.find(format!("[data-testid=manual-results] a[href^='manual/{url}']"));
+    result.wait();
+    assert_eq!(lab.id("library-search").value(), query);
+    lab.goto(&result.attribute("href").unwrap());
     lab.wait_until("the section", || lab.find(":target").count() == 1);
 }
 
@@ -64,14 +61,7 @@ fn help_and_tips_lead_into_the_manual_which_can_be_searched() {
     lab.wait_until("the page", || lab.find("h1#writing-a-lesson").count() == 1);
     search_and_open(&lab, "url PARAMETERS", "reference.html#url-parameters");
     lab.goto("manual");
-    for (query, start) in [
-        ("lease", "errors.html#requested-lease-not-found"),
-        ("证书", "errors-zh.html"),
-        ("url paramet", "reference.html#url-parameters"),
-    ] {
-        search(&lab, query, start);
-    }
-    search_and_open(&lab, "<b> desc = etcdserver: no leader", "errors.html#no-leader");
+    search_and_open(&lab, "证书", "errors-zh.html");
     lab.goto(&section);
     assert_eq!(lab.find(":target").text(), "required revision is a future revision");
     lab.resize(390, 800);

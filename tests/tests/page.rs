@@ -264,11 +264,11 @@ fn the_second_module_loads_with_the_cluster_and_is_retried_on_failure() {
     lab.id("cheats-button").click();
     let problem = "#download-problem:not([hidden])";
     lab.wait_until("a word about it", || lab.find(problem).count() == 1);
-    assert_eq!(lab.id("cheats-search").count(), 0);
+    assert_eq!(lab.id("cheats").count(), 0);
     page.restore_missing();
     // The dialog that was requested earlier opens once the module has loaded.
     lab.wait_until("the cheat sheet", || {
-        lab.find("dialog[open] [data-testid=cheats-search]").count() == 1
+        lab.find("dialog[open] [data-testid=cheats]").count() == 1
     });
     lab.open("");
     lab.id("side-events").click();

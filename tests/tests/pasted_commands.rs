@@ -295,7 +295,9 @@ fn a_command_run_with_ssh_gets_the_tip_of_that_machine_and_a_correction_for_this
 
 #[test]
 fn every_command_of_the_cheat_sheet_reaches_its_result_or_its_reason() {
-    let rows = include_str!("../../crates/course/look-up/cheats.tsv").lines().filter(|line| !line.starts_with('#'));
+    let rows = include_str!("../../crates/course/look-up/cheats.tsv")
+        .lines()
+        .filter(|line| !line.starts_with('#'));
     let mut dead_ends = Vec::new();
     let mut counts = [0; CLICKS_MAX + 2];
     for (column, cell) in rows.flat_map(|row| row.split('\t').skip(2).enumerate()) {

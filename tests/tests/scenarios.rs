@@ -4,6 +4,7 @@
 use etcd_lab_tests::browser::LabPage;
 use lesson::Course;
 use lesson_data::Lesson;
+use practice::faults::Request;
 use serde_json::json;
 use test_support::{sample, sampling_step};
 
@@ -28,6 +29,53 @@ fn solve(lab: &LabPage, lesson: &Lesson) {
     type_lines(lab, &lesson.steps[0].solution);
 }
 
+fn assert_hides_cause(lab: &LabPage) {
+    assert!(!lab.id("stage").is_visible());
+    for line in ["lab why alarm", "lab status"] {
+        let refusal = lab.try_await_promise(&format!("etcdlab.exec('{line}')"), vec![]);
+        assert!(refusal.is_err_and(|text| text.contains("does not explain this task")));
+    }
+}
+
+#[test]
+fn a_fault_is_repaired_in_the_learners_own_way_and_the_map_counts_it() {
+    let faults = &course().faults;
+    let seed = faults.find_seed(Request::OneFault, "unit-disabled", 1).unwrap();
+    let case = faults.draw(Request::OneFault, seed).unwrap();
+    let status = &case.kinds[0].search[0];
+    let lab = LabPage::start();
+    lab.open(&format!("?troubleshoot&seed={seed}"));
+    lab.id("case-check").and(":enabled").click();
+    lab.id("case-verdict").wait_for_text("The symptom is still there.");
+    assert_hides_cause(&lab);
+
+    lab.act(json!({"kind": "speed", "value": 10}));
+    assert_eq!(lab.exec_api("history").1.lines().count(), 1);
+    assert_ne!(lab.exec_api("check-etcd").0, 0);
+    lab.exec_api(status);
+    lab.exec_api(&status.replace("status", "start"));
+    lab.id("case-verdict").wait_for_text("not after a reboot");
+    lab.exec_api(&status.replace("status", "enable"));
+    for is_reloaded in [false, true] {
+        if is_reloaded {
+            lab.reload();
+        }
+        lab.id("case-outcome").wait_for_text("Found unaided");
+        lab.find(".case-search .symptom").wait_for_text("check-etcd");
+        lab.find(".case-search .evidence").wait_for_text("systemctl status");
+        lab.find(".case-search .repair").wait_for_text("systemctl enable");
+    }
+
+    lab.id("lesson-leave").click();
+    lab.id("fault-family-service").wait_for_text("1 of ");
+    lab.id("fault-family-client").click();
+    lab.id("lesson-hint").and(":enabled").click();
+    lab.find(".hints").wait_for_text("family Client");
+    lab.id("lesson-skip").click();
+    lab.id("case-outcome").wait_for_text("Not resolved");
+    lab.assert_clean();
+}
+
 #[test]
 fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
     let lab = LabPage::start();
@@ -40,8 +88,7 @@ fn an_incident_is_resolved_and_its_debrief_survives_a_reload() {
         until_shown(&lab, "[data-testid=lesson-goals] [data-met=false]");
         assert_eq!(lab.id("incident-alert").text(), lesson.steps[0].title);
         assert_eq!(lab.id("incident-debrief").count(), 0);
-        let refusal = lab.try_await_promise("etcdlab.exec('lab why alarm')", vec![]);
-        assert!(refusal.is_err_and(|text| text.contains("does not explain this task")));
+        assert_hides_cause(&lab);
         solve(&lab, lesson);
         for is_reloaded in [false, true] {
             if is_reloaded {

@@ -106,10 +106,10 @@ fn check_target_dir(root: &Path, note: &Path, is_cargos_own: bool) -> Result<(),
     std::fs::write(note, builder).map_err(|error| format!("{}: {error}", note.display()))
 }
 
-/// Writes an array of each scene's and fixture's path and text, to embed them in the binary.
+/// Writes an array of each scene's, fixture's and set-up's path and text, to embed them in the binary.
 fn embed_scenes_and_fixtures(lessons: &Path, out: &Path) -> std::io::Result<()> {
     let mut rows = Vec::new();
-    for (dir, suffix) in [("scenes", ".toml"), ("fixtures", ".txt")] {
+    for (dir, suffix) in [("scenes", ".toml"), ("fixtures", ".txt"), ("setups", ".toml")] {
         println!("cargo::rerun-if-changed={}", lessons.join(dir).display());
         for entry in std::fs::read_dir(lessons.join(dir))? {
             let file = entry?.path();

@@ -31,21 +31,35 @@ impl State {
         }
     }
 
-    /// An exam has no explanations. Nor has an incident, or a step without help, until it is solved.
+    /// An exam has no explanations, and a case has its debrief instead. An incident, or a step
+    /// without help, has none until it is solved.
     pub(crate) fn offers_explanations(&self) -> bool {
         let Some(learning) = self.lesson() else { return true };
         let Some(lesson) = &learning.lesson else { return true };
         let is_solved = learning.run.phase == Phase::Passed || learning.current_step().is_none();
         if is_scenario(&lesson.id) {
-            is_solved && lesson.id.starts_with("incident.")
+            is_solved && lesson.id.starts_with("incident.") && learning.search.is_none()
         } else {
             is_solved || learning.allows_help()
         }
+    }
+    /// Whether a console line would give the task away.
+    pub(crate) fn refuses(&self, line: &str) -> bool {
+        let hides_cluster = self.lesson().is_some_and(|it| it.hides_cause());
+        (asks_why(line) && !self.offers_explanations())
+            || (hides_cluster && calls_lab(line, "status"))
     }
 }
 
 /// Whether a console line asks for an explanation.
 pub(crate) fn asks_why(line: &str) -> bool {
-    let words = || line.split([' ', '\t', '\n', ';', '&', '|', '(']).filter(|it| !it.is_empty());
-    words().zip(words().skip(1)).any(|pair| pair == ("lab", "why"))
+    calls_lab(line, "why")
+}
+
+fn calls_lab(line: &str, command: &str) -> bool {
+    let words = || {
+        line.split([' ', '\t', '\n', ';', '&', '|', '(', ')', '\'', '"'])
+            .filter(|it| !it.is_empty())
+    };
+    words().zip(words().skip(1)).any(|pair| pair == ("lab", command))
 }

@@ -38,7 +38,9 @@ pub(crate) fn update(
             page.open_explanation(question);
             page.state.reduce(Event::Show(Pane::Cluster));
         }
-        (ActivityEvent::LookedUp, Activity::Lesson(own)) => lesson::update::count_look_up(&mut page.with(own)),
+        (ActivityEvent::LookedUp, Activity::Lesson(own)) => {
+            lesson::update::count_look_up(&mut page.with(own))
+        }
         (ActivityEvent::LookedUp, Activity::Drill(own)) => _ = request_help(&mut page.with(own)),
         (event, Activity::Lesson(own)) => lesson::update::handle(&mut page.with(own), event),
         (event, Activity::Drill(own)) => drill::update::handle(&mut page.with(own), event),

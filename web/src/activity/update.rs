@@ -79,6 +79,8 @@ pub(crate) enum Effect {
     Fetch(String, Rc<dyn Fn(Result<Vec<u8>, String>) -> ActivityEvent>),
     /// Finds out what the slides of a rehearsed step show, with code that is loaded on demand.
     Describe(Box<super::slides::rehearsal::Subject>),
+    /// Draws the case of the lesson with this id, with code that is loaded on demand.
+    DrawCase(String),
     /// Sends the event if the user agrees.
     Confirm(String, ActivityEvent),
     /// Lets the store delete the uploads of a deleted session, whose text this is.

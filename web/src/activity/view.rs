@@ -118,7 +118,10 @@ fn debrief_history(
     state: &State,
     learning: &LessonState,
 ) -> Option<(ByIdentity<Branches>, ByIdentity<Vec<u8>>)> {
-    (learning.category() == Category::Incidents && incident::is_over(&learning.run)).then(|| {
+    (learning.category() == Category::Incidents
+        && learning.search.is_none()
+        && incident::is_over(&learning.run))
+    .then(|| {
         let overview = state.session.timeline.overviews.get(state.session.branches.current);
         let overview = overview.map(|it| Rc::clone(&it.encoded)).unwrap_or_default();
         (ByIdentity(Rc::clone(&state.session.branches)), ByIdentity(overview))

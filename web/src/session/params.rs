@@ -1,6 +1,6 @@
 //! The URL parameters: `?seed=S&members=N&profile=P&v2=1&quota=BYTES&workers=0&completion=0&language=L`, or in
 //! place of the first five `?scene=NAME`, `?lesson=ID`, `?drill=ID`, `?incident=ID`, `?exam=ID`,
-//! `?puzzle=ID`, `?logs=TEXT`, `?story=N` or `?class=ID`. `raft=paper` goes with the first five.
+//! `?troubleshoot`, `?puzzle=ID`, `?logs=TEXT`, `?story=N` or `?class=ID`. `raft=paper` goes with the first five.
 //! `lessons`, `practice` and `teach` name a [`Section`]; with `drill`, `practice` continues a set.
 
 use super::section::Section;
@@ -347,6 +347,14 @@ fn apply_param(params: &mut Params, name: &str, value: &str) -> Result<(), Strin
         "incident" | "exam" if is_id(value) => {
             params.lesson = Some(LessonLink { lesson: format!("{name}.{value}"), step: None });
         }
+        "troubleshoot" => {
+            let id =
+                if matches!(value, "" | "1") { name.into() } else { format!("{name}-{value}") };
+            if !is_id(&id) {
+                return Err(fill("{0}={1} is not a valid name.", &[&name, &shown]));
+            }
+            params.lesson = Some(LessonLink { lesson: format!("incident.{id}"), step: None });
+        }
         "puzzle" if is_id(value) || classroom::is_question_id(value) => {
             params.puzzle = Some(value.into())
         }
@@ -414,7 +422,12 @@ pub(crate) fn to_query_string(params: &Params) -> String {
         let mut parts = lesson.split('.');
         if let (Some(kind), Some(id), Some(seed)) = (parts.next(), parts.next(), parts.next()) {
             let task = parts.next().map(|task| format!("&task={task}")).unwrap_or_default();
-            return format!("?{kind}={id}&seed={seed}{task}{rest}");
+            let name = match id.strip_prefix("troubleshoot").filter(|_| kind == "incident") {
+                Some("") => id.into(),
+                Some(level) if level.starts_with('-') => id.replacen('-', "=", 1),
+                _ => format!("{kind}={id}"),
+            };
+            return format!("?{name}&seed={seed}{task}{rest}");
         }
         let step = step.as_ref().map(|step| format!("&step={step}")).unwrap_or_default();
         return format!("?lesson={lesson}{step}{rest}");
@@ -445,6 +458,8 @@ mod tests {
             "",
             "?seed=7",
             "?incident=quota&seed=3",
+            "?troubleshoot&seed=3",
+            "?troubleshoot=tls-2&seed=3",
             "?exam=cka&seed=7&task=backup",
             "?members=5&seed=18446744073709551615&workers=0",
             "?drill=put-value&seed=9&profile=3.5",

@@ -1,7 +1,6 @@
 //! The terminal: consoles, the line editor, completion, `vi` and `nano`. Like a view, it gets its data
 //! as props and sends requests to the page.
 
-
 pub(crate) mod completion;
 pub(crate) mod console;
 pub(crate) mod editor;

@@ -54,6 +54,7 @@ pub(crate) fn compile_course(sources: &Sources) -> Course {
     check_paths(&outline.paths, &lessons, &mut problems);
     let drills = compile_drills(sources, &mut problems);
     let (mut catalogue, scenarios) = compile_scenarios(files, context, &drills, &mut problems);
+    let faults = crate::faults::compile_faults(files, context, &mut problems);
     let puzzles = compile_puzzles(files, &mut catalogue.puzzles, &mut problems);
     let presentations = compile_presentations(files, context, &mut problems);
     let mut course = Course {
@@ -62,6 +63,7 @@ pub(crate) fn compile_course(sources: &Sources) -> Course {
         lessons,
         scenes,
         catalogue,
+        faults,
         scenarios,
         puzzles,
         presentations,

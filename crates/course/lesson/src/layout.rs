@@ -15,7 +15,8 @@ use crate::{Course, Problem, Sources};
 
 /// The id of a lesson whose directory has no usable name.
 const DEFAULT_ID: &str = "lesson";
-const SHARED_DIRS: [&str; 5] = ["scenes", "fixtures", "puzzles", "incidents", "exams"];
+const SHARED_DIRS: [&str; 7] =
+    ["scenes", "fixtures", "puzzles", "incidents", "exams", "faults", "setups"];
 
 /// A file that is not part of the course.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

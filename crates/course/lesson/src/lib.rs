@@ -15,6 +15,7 @@ mod commands;
 mod compile;
 mod drill_files;
 mod drill_tasks;
+mod faults;
 mod index;
 mod introductions;
 mod layout;
@@ -86,6 +87,7 @@ pub struct Course {
     pub lessons: Vec<CompiledLesson>,
     pub scenes: Vec<Scene>,
     pub catalogue: practice::Catalogue,
+    pub faults: practice::faults::Faults,
     /// The incidents and exam tasks that compiled.
     pub scenarios: Vec<Variants>,
     /// Each puzzle of the catalogue in each of its languages, by its file name before hashing.

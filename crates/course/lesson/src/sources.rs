@@ -54,7 +54,9 @@ impl Sources {
         let is_copy = |name: &str| name.contains([' ', '~', '#', '.']);
         match dir {
             "" => name == crate::index::INDEX,
-            "scenes" | "puzzles" => name.strip_suffix(".toml").is_some_and(|name| !is_copy(name)),
+            "scenes" | "puzzles" | "faults" | "setups" => {
+                name.strip_suffix(".toml").is_some_and(|name| !is_copy(name))
+            }
             _ if crate::drill_files::is_drill_file(path) => true,
             _ if is_image(name) => true,
             _ if path.starts_with("fixtures/") => name.ends_with(".txt"),

@@ -25,20 +25,8 @@ impl Replacements {
                 return Err(error("the list is empty"));
             }
             // Each pass through a list starts elsewhere, so lists of equal length form new pairs.
-            let fields = match &list.get_ref()[(variant + position * (variant / count)) % count] {
-                Value::Table(table) => {
-                    table.iter().map(|(field, value)| (format!("{name}.{field}"), value)).collect()
-                }
-                value => vec![(name.clone(), value)],
-            };
-            for (name, value) in fields {
-                let text = match value {
-                    Value::String(text) if !text.contains('\n') => text.clone(),
-                    Value::Integer(number) => number.to_string(),
-                    _ => return Err(error("a value must be one line of text or a whole number")),
-                };
-                pairs.push((format!("{{{{{name}}}}}"), text));
-            }
+            let value = &list.get_ref()[(variant + position * (variant / count)) % count];
+            pairs.extend(replacements_of(name, value).map_err(|text| (list.span().start, text))?);
         }
         Ok(Replacements(pairs))
     }
@@ -46,6 +34,25 @@ impl Replacements {
     pub(crate) fn apply(&self, text: &str) -> String {
         self.0.iter().fold(text.to_string(), |text, (from, to)| text.replace(from, to))
     }
+}
+
+/// The placeholders of one item in the list `name`, with their replacements.
+pub(crate) fn replacements_of(name: &str, item: &Value) -> Result<Vec<(String, String)>, String> {
+    let fields = match item {
+        Value::Table(table) => {
+            table.iter().map(|(field, value)| (format!("{name}.{field}"), value)).collect()
+        }
+        value => vec![(name.to_string(), value)],
+    };
+    let replacement = |(field, value): (String, &Value)| {
+        let text = match value {
+            Value::String(text) if !text.contains('\n') => text.clone(),
+            Value::Integer(number) => number.to_string(),
+            _ => return Err(format!("{name}: a value must be one line of text or a whole number")),
+        };
+        Ok((format!("{{{{{field}}}}}"), text))
+    };
+    fields.into_iter().map(replacement).collect()
 }
 
 /// The placeholders in a text, each with its line. Go templates such as `{{.name}}` are not

@@ -89,10 +89,14 @@ pub(crate) fn find_tasks<'a>(tasks: &'a [Task], text: &str) -> Vec<&'a Task> {
     });
     let Some(asked) = subcommand(text).or(bare) else { return Vec::new() };
 
-    let flags = |line| shell_words(line).filter(|it| it.starts_with("--")).filter_map(|it| it.split('=').next());
+    let flags = |line| {
+        shell_words(line).filter(|it| it.starts_with("--")).filter_map(|it| it.split('=').next())
+    };
     let rank = |task: &'a Task| {
-        let lines = task.commands.iter().flatten().filter(|it| subcommand(it).as_ref() == Some(&asked));
-        let difference = |line| flags(line).map(|it| if text.contains(it) { -2 } else { 1 }).sum::<i32>();
+        let lines =
+            task.commands.iter().flatten().filter(|it| subcommand(it).as_ref() == Some(&asked));
+        let difference =
+            |line| flags(line).map(|it| if text.contains(it) { -2 } else { 1 }).sum::<i32>();
         Some((lines.map(|it| difference(it)).min()?, task))
     };
     let mut ranked = Vec::from_iter(tasks.iter().filter_map(rank));

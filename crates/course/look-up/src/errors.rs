@@ -68,7 +68,8 @@ fn parse_entry(text: &str) -> Entry {
     let after = |start: &str| text.lines().find_map(|it| it.strip_prefix(start));
     let paragraph = |label: &str| after(&format!("**{label}.** ")).unwrap_or_default();
     let heading = text.lines().next().unwrap_or_default();
-    let lists = Vec::from_iter(COMMENTS.iter().filter_map(|(start, kind)| Some((*kind, after(start)?))));
+    let lists =
+        Vec::from_iter(COMMENTS.iter().filter_map(|(start, kind)| Some((*kind, after(start)?))));
     let lists = if lists.is_empty() { vec![(Kind::Own, heading)] } else { lists };
     let signs = lists.into_iter().flat_map(|(kind, list)| {
         let signs = list.trim_end_matches("-->").split(" | ").map(str::trim);
@@ -136,7 +137,8 @@ fn is_bare(entry: &Entry, sign: &str, text: &str, words: &Words) -> bool {
     // etcd's ports would have shown that the text is about it.
     let has_port = text.split_whitespace().any(|word| {
         let (host, port) = word.split_once(':').unwrap_or_default();
-        (host.contains('.') || host == "localhost") && port.starts_with(|c: char| c.is_ascii_digit())
+        (host.contains('.') || host == "localhost")
+            && port.starts_with(|c: char| c.is_ascii_digit())
     });
     !has_port && words.iter().filter(|it| !is_known(it)).count() <= 1
 }

@@ -73,7 +73,8 @@ fn parse_variable(word: &str) -> Option<(Program, String)> {
 /// for every program that has it.
 pub fn named_in<'a>(answers: &'a Answers, text: &str) -> Vec<(usize, FoundFlag<'a>)> {
     let flags = all(answers);
-    let is_in_word = |c: char| c.is_ascii_alphanumeric() || "_/.".contains(c) || HYPHENS.contains(&c);
+    let is_in_word =
+        |c: char| c.is_ascii_alphanumeric() || "_/.".contains(c) || HYPHENS.contains(&c);
     // The inner `None` is another program.
     let mut program: Option<Option<Program>> = None;
     let mut found = Vec::new();
@@ -97,7 +98,8 @@ pub fn named_in<'a>(answers: &'a Answers, text: &str) -> Vec<(usize, FoundFlag<'
         };
         let fitting = Vec::from_iter(flags.iter().filter(fits));
         let has_own = fitting.iter().any(|it| owner == Some(Some(it.program())));
-        let fitting = fitting.into_iter().filter(|it| !has_own || owner == Some(Some(it.program())));
+        let fitting =
+            fitting.into_iter().filter(|it| !has_own || owner == Some(Some(it.program())));
         found.extend(fitting.map(|it| (start + word.len(), *it)));
 
         is_value = piece.ends_with('=') || (!name.is_empty() && piece.ends_with(' '));
@@ -154,7 +156,9 @@ pub(crate) fn is_configuration(answers: &Answers, text: &str) -> bool {
     };
     let starts_etcd = |line: &str| {
         let is_before = |word: &&str| {
-            ["sudo", "nohup", "exec", "env"].contains(word) || word.contains('=') || word.ends_with(['$', '#'])
+            ["sudo", "nohup", "exec", "env"].contains(word)
+                || word.contains('=')
+                || word.ends_with(['$', '#'])
         };
         let mut words = line.split_whitespace().skip_while(is_before);
         let is_etcd = words.next().is_some_and(|it| it.rsplit('/').next() == Some("etcd"));

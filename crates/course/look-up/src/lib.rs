@@ -101,6 +101,12 @@ impl Answers {
             return found;
         }
 
+        // A terminal wraps a long line in the middle of a word.
+        if found.errors.is_empty() && text.contains('\n') {
+            let joined = text.replace(['\n', '\r'], "");
+            found.errors = errors::find(&self.errors, &joined, &Words::new(&joined), is_about_etcd);
+        }
+
         if found.errors.is_empty() {
             found.path = registry::find(&self.resources, text);
             found.term = self.find_term(&words, translate);
@@ -113,9 +119,11 @@ impl Answers {
         }
         if found.flags.is_empty() {
             found.flags = match found.errors.first() {
-                Some(error) => {
-                    flags::named_in(self, &error.entry.cause).into_iter().take(1).map(|it| it.1).collect()
-                }
+                Some(error) => flags::named_in(self, &error.entry.cause)
+                    .into_iter()
+                    .take(1)
+                    .map(|it| it.1)
+                    .collect(),
                 None => flags::complete(self, text),
             };
         }
@@ -123,7 +131,11 @@ impl Answers {
         if found.is_empty() {
             found.errors = errors::find_fragment(&self.errors, &words);
         }
-        if found.errors.is_empty() && found.tasks.is_empty() && words.count() <= KEYWORDS_MAX {
+        if found.errors.is_empty()
+            && found.tasks.is_empty()
+            && !is_flag_first
+            && words.count() <= KEYWORDS_MAX
+        {
             found.tasks = commands::search_tasks(&self.tasks, &words, translate);
         }
         found

@@ -37,7 +37,8 @@ pub(crate) fn find<'a>(resources: &'a [Resource], text: &str) -> Option<Path<'a>
     let own = in_directory(|it| &it.directory);
     // `services` has two resources in its subdirectories.
     let found = own.or_else(|| in_directory(|it| &it.plural).filter(|_| below != "services/"));
-    let mut rest = found.map_or("", |it| it.1).split('/').filter(|it| !it.is_empty()).map(String::from);
+    let mut rest =
+        found.map_or("", |it| it.1).split('/').filter(|it| !it.is_empty()).map(String::from);
     Some(Path {
         text: text.into(),
         resource: found.map(|it| it.0),

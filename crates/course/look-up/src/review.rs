@@ -63,7 +63,13 @@ impl Review {
         self.remarks.iter().any(|it| it.level == Level::Fault)
     }
 
-    pub fn remark(&mut self, line: usize, flag: Option<&str>, level: Level, sentences: Vec<Sentence>) {
+    pub fn remark(
+        &mut self,
+        line: usize,
+        flag: Option<&str>,
+        level: Level,
+        sentences: Vec<Sentence>,
+    ) {
         let remark = Remark { line, flag: flag.map(String::from), level, sentences };
         if !self.remarks.contains(&remark) {
             self.remarks.push(remark);

@@ -69,16 +69,8 @@ impl Words {
     }
 
     pub(crate) fn are_about_etcd(&self) -> bool {
-        const SIGNS: [&str; 8] = [
-            "2379",
-            "2380",
-            "2381",
-            "clientv3",
-            "mvcc",
-            "rafthttp",
-            "storagereaderror",
-            "walpb",
-        ];
+        const SIGNS: [&str; 8] =
+            ["2379", "2380", "2381", "clientv3", "mvcc", "rafthttp", "storagereaderror", "walpb"];
         self.iter().any(|it| it.starts_with("etcd") || SIGNS.contains(&it))
             || ["embed rejected connection", "embed config logging", "raft node", "pkg flags"]
                 .iter()

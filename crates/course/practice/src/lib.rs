@@ -1,4 +1,4 @@
-//! Incidents and mock exams as the page reads them. Crate `lesson` compiles them.
+//! Incidents, faults and mock exams as the page reads them. Crate `lesson` compiles them.
 //!
 //! A *scenario* is an incident or an exam's task. It has a fixed number of *variants*, each of which
 //! is an ordinary [`lesson_data::Lesson`] with one step. A seed only selects a variant, so every seed
@@ -6,6 +6,7 @@
 
 mod attempt;
 pub mod debrief;
+pub mod faults;
 mod guidance;
 mod reference;
 mod task;

@@ -122,4 +122,19 @@ fn ss_shows_ports_with_their_processes() {
     session.assert_prints("ssh node01 ss -tn", "172.30.1.2:6443");
     session.assert_prints("ss -s", "TCP:   ");
     assert_eq!(session.run("ss -tln 'sport = 1'").0, 1);
+
+    let owner = session.run_ok("lsof -nPi:2380 -sTCP:LISTEN");
+    assert!(
+        owner.starts_with("COMMAND PID USER   FD   TYPE DEVICE SIZE/OFF NODE NAME\netcd "),
+        "{owner}"
+    );
+    assert!(
+        owner.ends_with("0t0  TCP 172.30.1.2:2380 (LISTEN)\n") && owner.lines().count() == 2,
+        "{owner}"
+    );
+    assert_eq!(
+        session.run_ok("lsof -t -i tcp:6443 -s tcp:listen"),
+        session.run_ok("pidof kube-apiserver")
+    );
+    assert_eq!(session.run("lsof -i :1"), (1, String::new()));
 }

@@ -27,7 +27,12 @@ pub(crate) struct Bench {
 }
 
 impl Bench {
-    pub(crate) async fn boot(caller: &Caller, network: &Network, profile: Profile, kubernetes: bool) -> Bench {
+    pub(crate) async fn boot(
+        caller: &Caller,
+        network: &Network,
+        profile: Profile,
+        kubernetes: bool,
+    ) -> Bench {
         let machines = Vec::from_iter(network.machines().map(|it| MachineOptions {
             name: it.name.clone(),
             address: it.address.to_string(),
@@ -41,7 +46,14 @@ impl Bench {
         };
         caller.ask(Request::Boot(options.clone())).await;
         let own = network.own.name.clone();
-        let mut bench = Bench { caller: caller.clone(), options, now_ms: 0, profile, own, script: String::new() };
+        let mut bench = Bench {
+            caller: caller.clone(),
+            options,
+            now_ms: 0,
+            profile,
+            own,
+            script: String::new(),
+        };
         bench.advance(None, 1).await;
         bench
     }
@@ -50,16 +62,21 @@ impl Bench {
         Setup { time_us: self.now_us(), options: self.options, script }
     }
 
-    async fn advance(&mut self, input: Option<SessionInput>, time_ms: u64) -> Option<(i32, String)> {
+    async fn advance(
+        &mut self,
+        input: Option<SessionInput>,
+        time_ms: u64,
+    ) -> Option<(i32, String)> {
         self.now_ms += time_ms;
         self.caller.ask(Request::Run { input, until_ms: self.now_ms }).await.finished
     }
 
     /// Runs a command on a machine. Both results are its output.
     pub(crate) async fn run_on(&mut self, machine: &str, command: &str) -> Result<String, String> {
-        self.script += &match machine == self.own {
-            true => format!("{command}\n"),
-            false => format!("ssh {machine} {}\n", single_quote(command)),
+        self.script += &if machine == self.own {
+            format!("{command}\n")
+        } else {
+            format!("ssh {machine} {}\n", single_quote(command))
         };
 
         // Most commands end at once, and each look is a message to a worker.
@@ -105,7 +122,8 @@ impl Bench {
     }
 
     pub(crate) async fn facts(&self) -> Facts {
-        let reply = self.caller.ask(Request::Ask(primitives::encode(&timeline::Query::Diagnosis))).await;
+        let reply =
+            self.caller.ask(Request::Ask(primitives::encode(&timeline::Query::Diagnosis))).await;
         primitives::decode(&reply.answer).expect("this build wrote them")
     }
 

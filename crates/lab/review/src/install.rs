@@ -72,17 +72,22 @@ impl Installation {
 
     /// Runs the commands before the start of etcd, and keeps the files that they write.
     async fn write_here_documents(&mut self, source: &Source, scratch: &mut Bench) {
-        if let Some(command) = make_directories(source) { let _ = scratch.run(&command).await; }
-        scratch.write(
-            SCRIPT,
-            &(source.lines[..source.command.unwrap_or(source.lines.len())].join("\n") + "\n"),
-        ).await;
+        if let Some(command) = make_directories(source) {
+            let _ = scratch.run(&command).await;
+        }
+        scratch
+            .write(
+                SCRIPT,
+                &(source.lines[..source.command.unwrap_or(source.lines.len())].join("\n") + "\n"),
+            )
+            .await;
         let began_us = scratch.now_us();
         let _ = scratch.run(&format!("bash {SCRIPT} < /dev/null > /dev/null")).await;
         let changes = scratch.inspect().await.changes.into_iter();
         for change in changes.filter(|it| it.time_us >= began_us && it.path != SCRIPT) {
             let text = scratch
-                .read(&change.path).await
+                .read(&change.path)
+                .await
                 .filter(|_| self.files.iter().all(|it| it.0 != change.path));
             self.files.extend(text.map(|text| (change.path, text)));
         }
@@ -280,16 +285,28 @@ impl Installation {
     }
 
     pub(crate) async fn install(&self, bench: &mut Bench) {
-        for (path, text) in &self.files { bench.write(path, text).await; }
-for command in &self.commands { let _ = bench.run(command).await; }
+        for (path, text) in &self.files {
+            bench.write(path, text).await;
+        }
+        for command in &self.commands {
+            let _ = bench.run(command).await;
+        }
     }
 
     /// `None` if etcd's process never begins.
     pub(crate) async fn start(&self, bench: &mut Bench) -> Option<Start> {
         let units = if self.is_pod { "containerd kubelet" } else { "etcd" };
-        let _ = bench.run(&format!("systemctl daemon-reload; systemctl start --no-block {units}")).await;
+        let _ = bench
+            .run(&format!("systemctl daemon-reload; systemctl start --no-block {units}"))
+            .await;
         let mut execution = None;
-for _ in 0..START_S_MAX { bench.wait(1).await; execution = bench.server().await; if execution.is_some() { break; } }
+        for _ in 0..START_S_MAX {
+            bench.wait(1).await;
+            execution = bench.server().await;
+            if execution.is_some() {
+                break;
+            }
+        }
 
         let manifest = self.files.iter().find(|it| it.0 == MANIFEST);
         let image = manifest.and_then(|it| Some(pattern(r"image:.*").find(&it.1)?.as_str()));

@@ -32,7 +32,9 @@ pub enum Progress {
 }
 
 #[derive(Clone, Default)]
-pub(crate) struct Caller(Rc<(Cell<Option<Request>>, Cell<Option<Reply>>)>);
+pub(crate) struct Caller(Rc<(Slot<Request>, Slot<Reply>)>);
+
+type Slot<T> = Cell<Option<T>>;
 
 impl Caller {
     pub(crate) async fn ask(&self, request: Request) -> Reply {

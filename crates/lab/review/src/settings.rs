@@ -114,12 +114,7 @@ pub(crate) fn find(lines: &[String], is_config: bool) -> Vec<Setting> {
 pub(crate) fn describe(source: &Source, review: &mut Review) {
     for setting in &source.settings {
         let Some(flag) = flag(&setting.name) else { continue };
-        review.remark(
-            setting.line,
-            Some(flag.name),
-            Level::Note,
-            vec![fill(flag.meaning, &[])],
-        );
+        review.remark(setting.line, Some(flag.name), Level::Note, vec![fill(flag.meaning, &[])]);
     }
 
     for (line, text) in (1..).zip(&source.lines).filter(|_| source.form().is_ok()) {

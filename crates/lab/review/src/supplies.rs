@@ -115,12 +115,16 @@ async fn issue_certificates(
         network.peers.iter().filter(|it| it.url.is_loopback()).map(|it| it.url.host.clone());
     let hosts = Vec::from_iter(hosts.chain(loopbacks));
     let name = first("peer-cert-allowed-cn").unwrap_or("etcd");
-    bench.write(&format!("{PKI}/etcd.json"), &format!(r#"{{"CN": {name:?}, "hosts": {hosts:?}}}"#)).await;
+    bench
+        .write(&format!("{PKI}/etcd.json"), &format!(r#"{{"CN": {name:?}, "hosts": {hosts:?}}}"#))
+        .await;
     bench.write(&format!("{PKI}/ca.json"), r#"{"CN": "etcd-ca"}"#).await;
-    bench.run(&format!(
-        "(cd {PKI} && cfssl gencert -initca ca.json | cfssljson -bare ca && \
+    bench
+        .run(&format!(
+            "(cd {PKI} && cfssl gencert -initca ca.json | cfssljson -bare ca && \
          cfssl gencert -ca ca.pem -ca-key ca-key.pem etcd.json | cfssljson -bare etcd)"
-    )).await?;
+        ))
+        .await?;
     for machine in network.machines().skip(1) {
         bench.run(&format!("scp -r {PKI} {}:/etc/", machine.name)).await?;
     }
@@ -140,15 +144,19 @@ async fn start_peers(
     for (number, peer) in (1..).zip(&network.peers) {
         let unit =
             format!("[Service]\n{}\n", exec_start(&peer_flags(network, flags, peer, number)));
-        bench.write_on(
-            &peer.machine.name,
-            &format!("/etc/systemd/system/{PEER_UNIT}{number}.service"),
-            &unit,
-        ).await;
-        bench.run_on(
-            &peer.machine.name,
-            &format!("systemctl daemon-reload; systemctl start {PEER_UNIT}{number}"),
-        ).await?;
+        bench
+            .write_on(
+                &peer.machine.name,
+                &format!("/etc/systemd/system/{PEER_UNIT}{number}.service"),
+                &unit,
+            )
+            .await;
+        bench
+            .run_on(
+                &peer.machine.name,
+                &format!("systemctl daemon-reload; systemctl start {PEER_UNIT}{number}"),
+            )
+            .await?;
     }
     if !flags.joins_existing {
         return Ok(());

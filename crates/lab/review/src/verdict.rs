@@ -28,7 +28,11 @@ pub(crate) struct Trial<'a> {
 }
 
 impl Trial<'_> {
-    pub(crate) async fn run(&self, bench: &mut Bench, review: &mut Review) -> Result<Outcome, Obstacle> {
+    pub(crate) async fn run(
+        &self,
+        bench: &mut Bench,
+        review: &mut Review,
+    ) -> Result<Outcome, Obstacle> {
         let server = self.wait_until_ready(bench).await;
         let starts = server.as_ref().is_some_and(is_serving);
         let local = self.put(bench, &self.network.own.name, "127.0.0.1").await;
@@ -82,7 +86,8 @@ impl Trial<'_> {
         let elections_s =
             self.flags.map_or(0, |it| READY_S_MAX + 4 * it.election_timeout_ms / 1000);
         for _ in 0..elections_s {
-            if bench.server().await.is_none_or(|it| it.served_as.is_some() || it.ended_us.is_some()) {
+            if bench.server().await.is_none_or(|it| it.served_as.is_some() || it.ended_us.is_some())
+            {
                 break;
             }
             bench.wait(1).await;
@@ -93,7 +98,12 @@ impl Trial<'_> {
     }
 
     /// Dials `host` with the scheme and the port that etcd has for it.
-    async fn put(&self, bench: &mut Bench, machine: &str, host: &str) -> Result<(), Box<Explanation>> {
+    async fn put(
+        &self,
+        bench: &mut Bench,
+        machine: &str,
+        host: &str,
+    ) -> Result<(), Box<Explanation>> {
         let [listened, advertised] = self.flags.map_or_else(Default::default, |it| {
             [&it.listen_client_urls, &it.advertise_client_urls].map(|urls| Url::parse_all(urls))
         });
@@ -112,9 +122,11 @@ impl Trial<'_> {
             tls.unwrap_or_default()
         );
         match bench.run_on(machine, &command).await {
-Ok(_) => Ok(()),
-Err(_) => Err(Box::new(diagnosis::explain(&bench.facts().await, &Question::LastCommand))),
-}
+            Ok(_) => Ok(()),
+            Err(_) => {
+                Err(Box::new(diagnosis::explain(&bench.facts().await, &Question::LastCommand)))
+            }
+        }
     }
 
     /// Puts an answer on the lines that it shows, or else on those whose flags it names.
@@ -171,9 +183,11 @@ Err(_) => Err(Box::new(diagnosis::explain(&bench.facts().await, &Question::LastC
         lines.extend(twins.map(|it| it.line));
 
         for line in lines {
-            let mut flags =
-                source.settings.iter().filter(|it| it.line == line && !it.name.is_empty());
-            let flag = flags.clone().find(|it| it.is_named_in(&said)).or(flags.next());
+            let flags = Vec::from_iter(
+                source.settings.iter().filter(|it| it.line == line && !it.name.is_empty()),
+            );
+            let only = flags.first().filter(|_| flags.len() == 1);
+            let flag = flags.iter().find(|it| it.is_named_in(&said)).or(only);
             review.remark(line, flag.map(|it| it.name.as_str()), level, sentences.clone());
         }
     }
@@ -247,6 +261,14 @@ Err(_) => Err(Box::new(diagnosis::explain(&bench.facts().await, &Question::LastC
                 &[],
             );
             self.warn("initial-cluster", text, review);
+        }
+
+        if flags.force_new_cluster {
+            let text = fill(
+                "At every start, this drops all other members. Remove it after the recovery",
+                &[],
+            );
+            self.warn("force-new-cluster", text, review);
         }
 
         let facts = bench.facts().await;

@@ -58,7 +58,10 @@ impl Session {
         ];
         let inputs = inputs.map(|(time_us, what)| RecordedInput { time_us, what }).into();
         let end_us = time_us + SETUP_MARGIN_US;
-        Session::from_log(String::new(), SessionLog { options, inputs, end_us, ..SessionLog::default() })
+        Session::from_log(
+            String::new(),
+            SessionLog { options, inputs, end_us, ..SessionLog::default() },
+        )
     }
 
     /// The session for a link or a file. The later results go too: a short file could be guessed from

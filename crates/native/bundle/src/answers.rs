@@ -17,7 +17,8 @@ pub(crate) const FILE: &str = "answers.bin";
 /// A file cannot be read, or an error's reproduction is invalid.
 pub fn collect(root: &Path, scenes: &[Scene]) -> Result<Answers> {
     let read = |path: &str| {
-        let text = fs::read_to_string(root.join(path)).with_context(|| format!("cannot read {path}"));
+        let text =
+            fs::read_to_string(root.join(path)).with_context(|| format!("cannot read {path}"));
         text.map(|it| it.replace("\r\n", "\n"))
     };
     let markdown = read(ERRORS)?;

@@ -14,8 +14,16 @@ pub const INDEX: &str = "index.html";
 
 /// wasm-bindgen's glue names import modules like files, so there only existing files count as
 /// references.
-const GLUE_FILES: [&str; 8] =
-    ["console.js", "course-compiler.js", "inspect.js", "kube.js", "lab.js", "review.js", "runbook.js", "ui.js"];
+const GLUE_FILES: [&str; 8] = [
+    "console.js",
+    "course-compiler.js",
+    "inspect.js",
+    "kube.js",
+    "lab.js",
+    "review.js",
+    "runbook.js",
+    "ui.js",
+];
 
 /// Files by name, before or after hashing.
 pub type Files = BTreeMap<String, Vec<u8>>;

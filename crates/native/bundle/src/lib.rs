@@ -166,7 +166,9 @@ fn build_lessons(root: &Path, sources: &mut Files) -> Result<Vec<(String, String
     course.drill_translations = translations::read_catalogues(root)?;
     // The compiler in the browser needs the sources that a teacher's lessons may refer to.
     let is_shared = |path: &str| {
-        ["index.toml", "scenes/", "fixtures/", "drills/"].iter().any(|it| path.starts_with(it))
+        ["index.toml", "scenes/", "fixtures/", "drills/", "setups/"]
+            .iter()
+            .any(|it| path.starts_with(it))
     };
     let shared: Vec<_> = course.texts().filter(|(path, _)| is_shared(path)).collect();
     sources.insert("course-built-in.json".into(), serde_json::to_vec(&shared)?);

@@ -7,8 +7,8 @@ use std::path::Path;
 use anyhow::{Result, anyhow};
 use xtask::tidy::Source;
 use xtask::translations::{
-    ANSWER_FILES, DIR, is_for_answers, DRILLS_DIR, LANGUAGES, SCRIPTS, SOURCE_DIRS, catalogue, extract_texts,
-    language_code,
+    ANSWER_FILES, DIR, DRILLS_DIR, LANGUAGES, SCRIPTS, SOURCE_DIRS, catalogue, extract_texts,
+    is_for_answers, language_code,
 };
 use xtask::workspace::files_below;
 
@@ -38,17 +38,24 @@ pub(crate) fn build_tables(root: &Path) -> Result<Files> {
         sources.push(Source::read(root, &root.join(name))?);
     }
     let mut catalogues = read_catalogues(root)?;
-    let (for_answers, others): (Vec<_>, Vec<_>) = sources.into_iter().partition(|it| is_for_answers(&it.path));
+    let (for_answers, others): (Vec<_>, Vec<_>) =
+        sources.into_iter().partition(|it| is_for_answers(&it.path));
     let parts = [("answers.", extract_texts(&for_answers)), ("", extract_texts(&others))];
     let texts = parts.iter().flat_map(|it| it.1.keys());
-    catalogues.insert(PSEUDO.into(), texts.map(|it| (it.clone(), primitives::pseudo_localise(it))).collect());
+    catalogues.insert(
+        PSEUDO.into(),
+        texts.map(|it| (it.clone(), primitives::pseudo_localise(it))).collect(),
+    );
 
     let mut tables = Files::new();
     for (code, translations) in &catalogues {
         for (prefix, texts) in &parts {
             let mut own = translations.clone();
             own.retain(|english, _| texts.contains_key(english));
-            tables.insert(format!("words/{prefix}{code}.tsv"), catalogue::to_table(&own).into_bytes());
+            tables.insert(
+                format!("words/{prefix}{code}.tsv"),
+                catalogue::to_table(&own).into_bytes(),
+            );
         }
     }
     Ok(tables)
@@ -69,5 +76,3 @@ pub(crate) fn read_catalogues(root: &Path) -> Result<BTreeMap<String, catalogue:
 pub(crate) fn parse_catalogue(source: &Source) -> Result<catalogue::Translations> {
     catalogue::parse(&source.text).map_err(|error| anyhow!("{}: {error}", source.path))
 }
-
-

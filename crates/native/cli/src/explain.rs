@@ -165,7 +165,9 @@ mod tests {
     fn the_opened_machines_work_as_in_the_review_and_their_link_has_nothing_of_the_file() {
         for (name, secret) in [("06-guide-step.sh", "10.90.0."), ("08-etcd.service", "/var/lib")] {
             let text = test_support::read_recording(&format!("data/own-files/{name}"));
-            let Review { setup: Some(setup), outcome: Some(outcome), .. } = review(&text, None).unwrap() else {
+            let Review { setup: Some(setup), outcome: Some(outcome), .. } =
+                review(&text, None).unwrap()
+            else {
                 panic!("{name}")
             };
             let session = Session::from_setup(setup.options, &setup.script, setup.time_us);
@@ -176,7 +178,8 @@ mod tests {
             assert_eq!(status == 0, outcome.starts, "{name}");
 
             let shared = session_format::link::encode(&session);
-            let shared = format!("{:?}", session_format::decode(&format!("#{shared}")).session.unwrap());
+            let shared =
+                format!("{:?}", session_format::decode(&format!("#{shared}")).session.unwrap());
             assert!(text.contains(secret) && !shared.contains(secret), "{shared}");
         }
     }

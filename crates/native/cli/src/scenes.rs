@@ -9,7 +9,7 @@ use lesson_data::Inline;
 
 use crate::output::outln;
 
-/// The path and text of each file under `lessons/scenes/` and `lessons/fixtures/`.
+/// The path and text of each file under `scenes/`, `fixtures/` and `setups/` in `lessons/`.
 pub(crate) const BUILT_IN: &[(&str, &str)] = &include!(concat!(env!("OUT_DIR"), "/built_in.in"));
 
 /// The path under which a scene from any other file is compiled.

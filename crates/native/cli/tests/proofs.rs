@@ -2,7 +2,7 @@
 
 use test_support::sample;
 
-use crate::support::{check_lessons, lessons_dir};
+use crate::support::{TempDir, check_lessons, lessons_dir};
 
 /// Every lesson's solution runs, and all ways of every sixth lesson.
 #[test]
@@ -17,8 +17,8 @@ fn the_lessons_and_scenes_hold() {
 
     // The drills have their own tests, and the scenes need to run only once.
     for (checked, skipped, depth, dirs) in [
-        (&sample, &others, None, "incidents,exams,drills"),
-        (&others, &sample, Some("--quick"), "incidents,exams,drills,scenes"),
+        (&sample, &others, None, "incidents,faults,exams,drills"),
+        (&others, &sample, Some("--quick"), "incidents,faults,exams,drills,scenes"),
     ] {
         let skip = skipped.iter().fold(dirs.into(), |list: String, id| list + "," + id);
         let options = Vec::from_iter(["--skip", &skip].into_iter().chain(depth));
@@ -47,4 +47,29 @@ fn every_incident_and_exam_task_is_solved_by_its_solution() {
         assert!(code == 0 && text.ends_with(" 0 problems\n"), "{text}");
         assert!(text.matches(" seed 3 ").count() >= count_min, "{text}");
     }
+}
+
+/// `cargo xtask soak faults` proves every kind, and 500 addresses.
+#[test]
+fn a_fault_is_found_and_only_its_repair_passes() {
+    let files = std::fs::read_dir(lessons_dir().join("faults")).unwrap();
+    let mut ids =
+        Vec::from_iter(files.map(|it| it.unwrap().path().file_stem().unwrap().to_owned()));
+    ids.sort();
+    assert!(ids.len() >= 48);
+    for id in sample(&ids, 35) {
+        let (code, text) =
+            check_lessons(&lessons_dir(), &["--lesson", &format!("faults/{}", id.display())]);
+        assert!(code == 0 && text.ends_with("1 lesson was run, 0 problems\n"), "{text}");
+    }
+}
+
+#[test]
+fn a_teachers_fault_uses_a_built_in_set_up_and_a_half_repair_fails() {
+    let dir = TempDir::new("fault");
+    std::fs::create_dir_all(dir.0.join("faults")).unwrap();
+    let kind = std::fs::read_to_string(lessons_dir().join("faults/unit-disabled.toml")).unwrap();
+    dir.write("faults/mine.toml", kind.replace("enable --now", "start"));
+    let (code, text) = check_lessons(&dir.0, &["--quick"]);
+    assert!(code == 1 && text.contains("It works now, but not after a reboot."), "{text}");
 }

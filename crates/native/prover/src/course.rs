@@ -5,10 +5,14 @@ use std::ops::RangeInclusive;
 use anyhow::{Error, Result};
 use lab::{Lab, SessionOptions};
 use lesson::{CompiledLesson, Course, Problem, Sources};
+use practice::faults::{Faults, Request};
 
 use crate::drills::check::{Fault, find_faults};
 use crate::lessons::{Report, verify_lesson};
-use crate::{Depth, puzzles, scenes};
+use crate::{Depth, faults, puzzles, scenes};
+
+/// The number of addresses that `troubleshoot` runs at most.
+const SEEDS_MAX: usize = 500;
 
 /// The parts of a course that are run, and how thoroughly.
 #[derive(Clone)]
@@ -24,7 +28,7 @@ pub struct Scope<'s> {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Item {
-    /// Also an incident or an exam's task.
+    /// Also an incident, a fault or an exam's task.
     Lesson,
     Scene,
     Puzzle,
@@ -51,6 +55,11 @@ pub enum Event<'c> {
     /// With a description of its solution.
     PuzzleSolved(String),
     DrillPassed(&'c str),
+    /// With its address, and the answer of **Why?** about its symptom.
+    CaseRan {
+        name: String,
+        explanation: Option<String>,
+    },
 }
 
 type Listener<'l> = &'l mut dyn FnMut(Event<'_>) -> Result<()>;
@@ -66,6 +75,7 @@ impl Scope<'_> {
     /// The listener's, or the step does not exist.
     pub fn run(&self, sources: &Sources, course: &Course, tell: Listener<'_>) -> Result<()> {
         self.run_lessons(course, tell)?;
+        self.run_faults(&course.faults, tell)?;
         if self.only.is_none() {
             self.run_scenes(course, tell)?;
             run_puzzles(sources, course, tell)?;
@@ -106,6 +116,44 @@ impl Scope<'_> {
                 problems.into_iter().try_for_each(|it| tell(Event::Problem(it)))?;
                 tell(Event::LessonRan { name, compiled, report: &report })?;
             }
+        }
+        Ok(())
+    }
+
+    /// Each kind runs with the first seed that draws it. `troubleshoot` runs the seeds themselves, and every
+    /// fourth with two faults.
+    fn run_faults(&self, faults: &Faults, tell: Listener<'_>) -> Result<()> {
+        let addresses = match self.only.and_then(Request::parse) {
+            Some(_) => {
+                let request =
+                    |seed| if seed % 4 == 0 { Request::TwoFaults } else { Request::OneFault };
+                Vec::from_iter(self.seeds.clone().take(SEEDS_MAX).map(|it| (None, request(it), it)))
+            }
+            None => Vec::from_iter(faults.kinds.iter().filter_map(|kind| {
+                let seed = faults.find_seed(Request::OneFault, &kind.id, *self.seeds.start())?;
+                Some((Some(format!("faults/{}", kind.id)), Request::OneFault, seed))
+            })),
+        };
+
+        for (path, request, seed) in addresses {
+            let Some(case) = faults.draw(request, seed) else { continue };
+            if !self.begin(Item::Lesson, path.as_deref().or(self.only).unwrap_or_default(), tell)? {
+                continue;
+            }
+            let ids = Vec::from_iter(case.kinds.iter().map(|it| it.id.as_str()));
+            let file = format!("faults/{}.toml", ids[ids.len() - 1]);
+            let faults::Proof { problems, explanation } = faults::prove(&case, self.depth);
+            for text in problems {
+                tell(Event::Problem(Problem {
+                    file: file.clone(),
+                    line: 1,
+                    text: format!("seed {seed}: {text}"),
+                }))?;
+            }
+            tell(Event::CaseRan {
+                name: format!("faults/{} seed {seed}", ids.join(" and ")),
+                explanation,
+            })?;
         }
         Ok(())
     }

@@ -4,6 +4,7 @@
 pub mod course;
 pub mod drills;
 mod editing;
+pub mod faults;
 pub mod fork;
 pub mod lessons;
 pub mod mistakes;

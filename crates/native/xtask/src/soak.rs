@@ -40,7 +40,7 @@ const PROPERTY_CASES: &str = "5000";
 type PartFn = fn(&Workspace) -> Result<()>;
 
 /// Every part's name, description and function.
-const PARTS: [(&str, &str, PartFn); 23] = [
+const PARTS: [(&str, &str, PartFn); 24] = [
     (
         "simulation",
         "fixed and fresh seeds under all checkers, also on machines and with Kubernetes",
@@ -51,6 +51,7 @@ const PARTS: [(&str, &str, PartFn); 23] = [
         "every lesson, incident, exam and drill, with all variants and mutations",
         check_lessons,
     ),
+    ("faults", "every kind of fault, and 500 addresses of Break my cluster", check_faults),
     (
         "explore",
         "ten minutes of schedules with all rules on, and a violation of each rule",
@@ -189,17 +190,30 @@ fn explore(workspace: &Workspace) -> Result<()> {
 
 /// The slow tests prove every lesson, but only one solution of each scenario.
 fn check_lessons(workspace: &Workspace) -> Result<()> {
+    run_lab(
+        workspace,
+        &[
+            "lessons check --skip=drills,faults",
+            "lessons check --seeds=1 --mutations --skip=drills,faults",
+            "lessons check --seeds=1 --sequences --skip=drills,faults",
+            "drills check",
+            "drills check --profile=3.3",
+        ],
+    )
+}
+
+fn check_faults(workspace: &Workspace) -> Result<()> {
+    run_lab(
+        workspace,
+        &["lessons check --lesson=faults", "lessons check --lesson=troubleshoot --seeds=1-500"],
+    )
+}
+
+fn run_lab(workspace: &Workspace, lines: &[&str]) -> Result<()> {
     let program = lab_program(workspace)?;
-    for arguments in [
-        "lessons check --skip=drills",
-        "lessons check --seeds=1 --mutations --skip=drills",
-        "lessons check --seeds=1 --sequences --skip=drills",
-        "drills check",
-        "drills check --profile=3.3",
-    ] {
-        run(Command::new(&program).args(arguments.split(' ')).current_dir(&workspace.root))?;
-    }
-    Ok(())
+    lines.iter().try_for_each(|line| {
+        run(Command::new(&program).args(line.split(' ')).current_dir(&workspace.root))
+    })
 }
 
 /// `cargo xtask test` runs the same tests with a few rounds.

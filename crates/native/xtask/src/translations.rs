@@ -30,8 +30,9 @@ const TRANSLATION_FUNCTIONS: [(&str, Arguments); 5] = [
     ("texts", Arguments::All),
 ];
 /// The directories of the Rust sources whose texts the page translates.
-pub const SOURCE_DIRS: [&str; 17] = [
+pub const SOURCE_DIRS: [&str; 18] = [
     REVIEW_DIR,
+    "crates/course/practice/src/faults/",
     "crates/course/lesson-data/src/",
     "crates/course/judge/src/",
     "crates/sim/cluster/src/",
@@ -87,14 +88,20 @@ pub fn extract_texts(sources: &[Source]) -> Texts {
     for source in sources {
         let found = match source.path.as_str() {
             "index.html" => extract_from_html(&source.text),
-            CHEAT_SHEET => extract_cells(&source.text, |at, cell| cell.strip_prefix("- ").or((at < 2).then_some(cell))),
+            CHEAT_SHEET => extract_cells(&source.text, |at, cell| {
+                cell.strip_prefix("- ").or((at < 2).then_some(cell))
+            }),
             COMMAND_FLAGS => extract_cells(&source.text, |at, cell| (at == 2).then_some(cell)),
             TOOLS => extract_cells(&source.text, |at, cell| (at == 1).then_some(cell)),
             FLAGS => extract_cells(&source.text, |at, cell| (at >= 6).then_some(cell)),
             GLOSSARY => {
                 let terms = source.text.split("## Activities").next().unwrap_or_default();
-                let rows = terms.lines().filter(|it| it.starts_with("| ") && !it.starts_with("| Term | Meaning"));
-                rows.flat_map(|it| it.trim_matches(['|', ' ']).split(" | ")).map(|it| (0, it.into())).collect()
+                let rows = terms
+                    .lines()
+                    .filter(|it| it.starts_with("| ") && !it.starts_with("| Term | Meaning"));
+                rows.flat_map(|it| it.trim_matches(['|', ' ']).split(" | "))
+                    .map(|it| (0, it.into()))
+                    .collect()
             }
             ERRORS => {
                 let mut found = Vec::new();
@@ -232,7 +239,8 @@ fn extract_from_js(text: &str) -> Vec<(usize, String)> {
 
 fn extract_cells(table: &str, pick: fn(usize, &str) -> Option<&str>) -> Vec<(usize, String)> {
     let rows = table.lines().filter(|line| !line.starts_with('#'));
-    let texts = rows.flat_map(|row| row.split('\t').enumerate()).filter_map(|(at, cell)| pick(at, cell));
+    let texts =
+        rows.flat_map(|row| row.split('\t').enumerate()).filter_map(|(at, cell)| pick(at, cell));
     texts.filter(|text| needs_translation(text)).map(|text| (0, text.into())).collect()
 }
 
@@ -244,9 +252,16 @@ pub fn translate_prose(markdown: &str, translate: &mut dyn FnMut(&str) -> String
     for line in markdown.lines() {
         let is_fence = line.starts_with("```");
         is_code ^= is_fence;
-        if is_code || is_fence || line.is_empty() || line.starts_with("### ") || line.starts_with("<!--") {
+        if is_code
+            || is_fence
+            || line.is_empty()
+            || line.starts_with("### ")
+            || line.starts_with("<!--")
+        {
             page += line;
-        } else if let Some((label, text)) = line.strip_prefix("**").and_then(|it| it.split_once("** ")) {
+        } else if let Some((label, text)) =
+            line.strip_prefix("**").and_then(|it| it.split_once("** "))
+        {
             let text = if label == "Check." { text.into() } else { translate(text) };
             page += &format!("{} {text}", translate(&format!("**{label}**")));
         } else {

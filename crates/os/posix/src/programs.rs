@@ -5,7 +5,7 @@
 pub const IN_THIS_LAB: &[&str] = &[
     "etcd", "etcdctl", "etcdutl", "lab", "basename", "chgrp", "chmod", "chown", "cp", "df",
     "dirname", "du", "find", "install", "ln", "ls", "mkdir", "mktemp", "mv", "readlink", "realpath",
-    "rm", "rmdir", "stat", "sync", "touch", "truncate", "curl", "getent", "ip", "nc", "netcat",
+    "rm", "rmdir", "stat", "sync", "touch", "truncate", "curl", "getent", "ip", "lsof", "nc", "netcat",
     "netstat", "scp", "ss", "ssh", "wget", "adduser", "addgroup", "arch", "clear", "date", "env",
     "groupadd", "groupdel", "groups", "hostname", "id", "iptables", "iptables-restore",
     "iptables-save", "nano", "vi", "vim", "nohup", "nproc", "pgrep", "pkill", "pidof", "printenv",
@@ -52,7 +52,7 @@ pub const NOT_IN_THIS_LAB: &[&str] = &[
     // Disks and file systems.
     "blkid", "blockdev", "chattr", "e2fsck", "fallocate", "fdisk", "findmnt", "fio", "fsck",
     "fstrim", "fuser", "getfacl", "hdparm", "ioping", "iostat", "iotop", "losetup", "lsattr",
-    "lsblk", "lsof", "lvcreate", "lvextend", "mkfs", "mkfs.ext4", "mkfs.xfs", "mkswap", "mount",
+    "lsblk", "lvcreate", "lvextend", "mkfs", "mkfs.ext4", "mkfs.xfs", "mkswap", "mount",
     "mountpoint", "ncdu", "parted", "resize2fs", "setfacl", "smartctl", "swapoff", "swapon", "tree",
     "tune2fs", "umount",
     // The kernel, processes and monitoring.

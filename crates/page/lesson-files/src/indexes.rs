@@ -7,6 +7,7 @@ use lesson::{BundleFile, CATALOGUE_FILE, FIRST_LANGUAGE, INDEX_FILE};
 use lesson_data::LessonIndex;
 use lesson_data::library::{Category, Contents, SearchDocument, TEACHER_AUDIENCE};
 use practice::Catalogue;
+use practice::faults::{self, Faults};
 
 use crate::{DRILLS_FILE, LIBRARY_FILE};
 
@@ -17,6 +18,7 @@ pub struct Indexes {
     pub catalogue: Catalogue,
     pub contents: Contents,
     pub drills: Vec<Pattern>,
+    pub faults: Faults,
 }
 
 impl Indexes {
@@ -31,6 +33,7 @@ impl Indexes {
                 catalogue: primitives::decode(&read(CATALOGUE_FILE)?).ok()?,
                 contents: primitives::decode(&read(LIBRARY_FILE)?).ok()?,
                 drills: primitives::decode(&read(DRILLS_FILE)?).ok()?,
+                faults: primitives::decode(&read(faults::FILE)?).ok()?,
             })
         };
         decode().ok_or_else(|| "the page's lessons are damaged or from another version".into())
@@ -51,7 +54,7 @@ impl Indexes {
         let kinds = [
             ("cka", audiences().all(|it| it != "cka")),
             ("demonstrations", audiences().all(|it| it != TEACHER_AUDIENCE)),
-            ("incidents", self.catalogue.incidents.is_empty()),
+            ("incidents", self.catalogue.incidents.is_empty() && self.faults.kinds.is_empty()),
             ("exams", self.catalogue.exams.is_empty()),
             ("puzzles", self.catalogue.puzzles.is_empty()),
         ];
@@ -77,12 +80,13 @@ impl Indexes {
         [(INDEX_FILE, primitives::encode(&index)), (CATALOGUE_FILE, primitives::encode(&catalogue))]
     }
 
-    pub(crate) fn encode(&self) -> [BundleFile; 4] {
+    pub(crate) fn encode(&self) -> [BundleFile; 5] {
         [
             (CATALOGUE_FILE, primitives::encode(&self.catalogue)),
             (INDEX_FILE, primitives::encode(&self.index)),
             (LIBRARY_FILE, primitives::encode(&self.contents)),
             (DRILLS_FILE, primitives::encode(&self.drills)),
+            (faults::FILE, primitives::encode(&self.faults)),
         ]
         .map(|(file, bytes)| BundleFile { source: file.into(), name: file.into(), bytes })
     }
@@ -102,7 +106,8 @@ impl Indexes {
 
     /// Adds the items of `added`. It has all drills and scenes, including the built-in ones.
     pub(crate) fn extend(&mut self, added: Indexes) {
-        let Indexes { index, catalogue, contents, drills } = self;
+        let Indexes { index, catalogue, contents, drills, faults } = self;
+        faults.extend(added.faults);
         let is_new_track = |id: &str| index.tracks.iter().all(|track| track.id != id);
         let subtitles = added.contents.subtitles.into_iter();
         contents.subtitles.extend(subtitles.filter(|(track, _)| is_new_track(track)));

@@ -14,8 +14,8 @@ pub use indexes::Indexes;
 pub use library::FILE as LIBRARY_FILE;
 
 /// The files that `boot.js` names. They list all others, and get their hashes with the page.
-pub const INDEXES: [&str; 4] =
-    [lesson::INDEX_FILE, lesson::CATALOGUE_FILE, LIBRARY_FILE, DRILLS_FILE];
+pub const INDEXES: [&str; 5] =
+    [lesson::INDEX_FILE, lesson::CATALOGUE_FILE, LIBRARY_FILE, DRILLS_FILE, practice::faults::FILE];
 
 /// The patterns of all drills, which the page fetches when a learner begins to practise.
 pub const DRILLS_FILE: &str = "lessons/drills.bin";
@@ -53,7 +53,13 @@ pub fn build(
     let contents = library::build_contents(&course);
     let mut files = lesson::bundle(sources, &mut course, name);
     let drills = course.drills;
-    base.extend(Indexes { index: course.index, catalogue: course.catalogue, contents, drills });
+    base.extend(Indexes {
+        index: course.index,
+        catalogue: course.catalogue,
+        contents,
+        drills,
+        faults: course.faults,
+    });
     // `compile` has reported the keywords that name nothing.
     library::add_keywords(&mut base.contents, &course.outline.keywords, sources);
     files.extend(library::split_off_translations(&mut base.contents, name));

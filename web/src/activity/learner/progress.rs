@@ -40,7 +40,7 @@ impl Attempt {
 pub(crate) const PROGRESS_KEY: &str = "etcd-lab.lessons";
 /// The id of a puzzle's only step, in the progress and in a class's results.
 pub(crate) const PUZZLE_STEP: &str = "solve";
-const DEFAULT_PATH: &str = "kubernetes";
+pub(crate) const DEFAULT_PATH: &str = "kubernetes";
 /// The path of progress that names none, which older versions stored.
 const FORMER_DEFAULT_PATH: &str = "basics";
 const FILE_HEADER: &str = "etcd-lab progress 1";

@@ -4,6 +4,7 @@
 //! plays a separate run on a temporary branch, while the learner's run is suspended.
 
 pub(crate) mod assigned;
+pub(crate) mod case;
 mod comparison;
 pub(crate) mod exam;
 mod help;
@@ -71,6 +72,8 @@ pub(crate) struct LessonState {
     pub(crate) answers: Vec<Option<u8>>,
 
     pub(crate) exam: ExamState,
+    /// `None` unless it is a case of **Break my cluster**.
+    pub(crate) search: Option<case::Search>,
 }
 
 /// A lesson in a session.

@@ -108,7 +108,7 @@ impl File {
     }
 }
 
-fn load_error(is_scenario: bool, error: &str) -> String {
+pub(super) fn load_error(is_scenario: bool, error: &str) -> String {
     if is_scenario {
         fill("The task could not be loaded: {0}", &[&error])
     } else {
@@ -119,8 +119,11 @@ fn load_error(is_scenario: bool, error: &str) -> String {
 /// Loads the lesson, or its text in another language.
 pub(super) fn load(update: &mut LessonUpdate<'_>) {
     update.learning_mut().language = update.env.language.clone();
-    let list = File::listed_in(&update.learning().link.lesson);
-    update.push(Effect::Load(list, LessonEvent::Listed.into()));
+    let id = update.learning().link.lesson.clone();
+    update.push(match super::case::parse_id(&id) {
+        Some(_) => Effect::DrawCase(id),
+        None => Effect::Load(File::listed_in(&id), LessonEvent::Listed.into()),
+    });
 }
 
 pub(super) fn fetch(update: &mut LessonUpdate<'_>) {

@@ -401,7 +401,7 @@ fn opening_highlights(step: &lesson_data::LessonStep) -> Vec<HighlightTarget> {
     step.highlights.iter().filter(is_shown).cloned().collect()
 }
 
-fn on_step_passed(update: &mut LessonUpdate<'_>) {
+pub(super) fn on_step_passed(update: &mut LessonUpdate<'_>) {
     let run = update.run().clone();
     if run.step_index < run.target {
         // The later steps may need the rest of the solution.

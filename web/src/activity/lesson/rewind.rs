@@ -169,7 +169,9 @@ pub(super) fn start_solution_demo(update: &mut LessonUpdate<'_>) {
     if update.learning().demo_run.is_some() || !request_help(update) {
         return;
     }
-    let step = update.learning().run.step_index;
+    // After giving up, a case is past its only step.
+    let step =
+        if update.learning().search.is_some() { 0 } else { update.learning().run.step_index };
     let Some(copy) = branch_aside(update, step) else { return };
     record_help(update);
     update.learning_mut().demo_run = Some(copy);

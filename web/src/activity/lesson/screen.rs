@@ -211,7 +211,15 @@ impl LessonState {
     }
 
     pub(crate) fn stage(&self, state: &Workbench) -> Stage {
-        if self.is_exam_running(&state.page.learner) { Stage::Nothing } else { Stage::Whole }
+        let is_hidden = self.is_exam_running(&state.page.learner) || self.hides_cause();
+        if is_hidden { Stage::Nothing } else { Stage::Whole }
+    }
+
+    /// The diagram of an open incident would show the broken part, so it waits until it is asked for.
+    pub(crate) fn hides_cause(&self) -> bool {
+        self.category() == Category::Incidents
+            && !self.run.is_helped
+            && !super::incident::is_over(&self.run)
     }
 
     pub(crate) fn screen(&self, state: &Workbench) -> Screen {
@@ -349,7 +357,10 @@ impl LessonState {
         let is_old = state.session.params.options.profile == "3.3";
         let (v2, v3) = match (chooses(current, v2), chooses(current, v3)) {
             // They would be hints.
-            _ if self.is_exam_running(&state.page.learner) || !self.allows_help() => {
+            _ if self.is_exam_running(&state.page.learner)
+                || !self.allows_help()
+                || self.hides_cause() =>
+            {
                 return Tips::None;
             }
             (false, false) => (is_old || chooses(steps, v2), !is_old || chooses(steps, v3)),

@@ -1,6 +1,7 @@
 //! What the learner can do in a lesson, and the progress that it leaves. Pure.
 
 use super::assigned::{Terms, record_assigned_answers, record_assigned_prediction};
+use super::case::{self, CaseEvent};
 use super::exam::update::ExamEvent;
 use super::help::{record_help, record_solutions_seen};
 use super::play::begin_step;
@@ -64,6 +65,9 @@ pub(crate) enum LessonEvent {
     OpenFollowing,
     Leave,
     Exam(ExamEvent),
+    Case(CaseEvent),
+    /// Shows an incident's diagram, which counts as help.
+    ShowDiagram,
 
     /// A line's delay is over. The number is that of the seeks before it.
     PlayerLineDue(u32, String),
@@ -104,7 +108,10 @@ impl LessonUpdate<'_> {
 pub(crate) fn handle(update: &mut LessonUpdate<'_>, event: ActivityEvent) {
     match event {
         ActivityEvent::Lesson(event) => self::update(update, event),
-        ActivityEvent::Session(event) => play::on_session_event(update, &event),
+        ActivityEvent::Session(event) => {
+            play::on_session_event(update, &event);
+            case::on_session_event(update, &event);
+        }
         ActivityEvent::Signal(signal) => on_signal(update, signal),
         ActivityEvent::Help => sequence::join_following(update),
         _ => {}
@@ -122,6 +129,7 @@ fn on_signal(update: &mut LessonUpdate<'_>, signal: Signal) {
                 open::load(update);
             }
             exam::update::on_shown(update);
+            case::abandon_trial(update);
             play::resume(update);
         }
         Signal::Revisited(Link::Lesson(link)) => open::revisit(update, link.step.as_deref()),
@@ -229,6 +237,11 @@ pub(super) fn update(update: &mut LessonUpdate<'_>, event: LessonEvent) {
         LessonEvent::OpenFollowing => open::open_following(update),
         LessonEvent::Leave => open::leave(update),
         LessonEvent::Exam(event) => exam::update::update(update, event),
+        LessonEvent::Case(event) => case::update(update, event),
+        LessonEvent::ShowDiagram => {
+            record_help(update);
+            update.state.reduce(Event::Show(Pane::Cluster));
+        }
 
         LessonEvent::PlayerLineDue(seeks, line) => {
             let is_current = seeks == update.state.session.seek_count;
@@ -417,11 +430,19 @@ pub(super) fn record_outcome(update: &mut LessonUpdate<'_>, outcome: StepOutcome
     let Some((lesson, step)) = learning.lesson.clone().zip(learning.current_step()) else { return };
     let step = step.id.clone();
     let today = update.env.today;
-    save_progress(update, |progress| {
-        progress.complete_step(progress_id(&lesson.id), &step, outcome);
-        progress.record_day(progress_id(&lesson.id), today);
+    let case = learning.search.as_ref().map(|it| it.case.clone());
+    save_progress(update, |progress| match &case {
+        Some(case) => {
+            case.kinds.iter().for_each(|it| progress.record_fault(&it.id, outcome, today))
+        }
+        None => {
+            progress.complete_step(progress_id(&lesson.id), &step, outcome);
+            progress.record_day(progress_id(&lesson.id), today);
+        }
     });
-    save_attempt(update, |attempt| (attempt.hints, attempt.is_helped) = (0, false));
+    // A case's address has the same cause each time, so whoever has seen its debrief has had help.
+    let is_given_away = case.is_some() && outcome != StepOutcome::Unaided;
+    save_attempt(update, |attempt| (attempt.hints, attempt.is_helped) = (0, is_given_away));
     record_assigned_step(update, outcome);
 }
 

@@ -54,6 +54,10 @@ fn format_cwd(view: Option<&HostView>) -> String {
 }
 
 impl Workbench {
+    pub(crate) fn all_consoles(&self) -> impl Iterator<Item = &Rc<Console>> {
+        self.terminal.consoles.others.values().chain([&self.terminal.console])
+    }
+
     /// The name of the tab that shows a console. An unknown machine means the first one, as `client`
     /// does for the conductor. Every name from outside this module passes through here.
     pub(crate) fn console_name(&self, host: &str) -> Rc<str> {

@@ -7,6 +7,7 @@ use lesson_data::library::Contents;
 use lesson_data::presentation::{Presentation, Script};
 use lesson_data::{LessonCard, LessonIndex};
 use practice::Catalogue;
+use practice::faults::Faults;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -21,6 +22,7 @@ pub(crate) struct Library {
     pub(crate) index: Download<LessonIndex>,
     /// The incidents, exams and puzzles.
     pub(crate) catalogue: Download<Catalogue>,
+    pub(crate) faults: Download<Faults>,
     /// The drills.
     pub(crate) patterns: Download<Vec<Pattern>>,
     /// The classes, stories and classic scenes.
@@ -66,6 +68,7 @@ resources!(
     CONTENTS: contents from "fetchLibrary",
     INDEX: index from "fetchLessons",
     CATALOGUE: catalogue from "fetchPractice",
+    FAULTS: faults from "fetchFaults",
     PRESENTATIONS: presentations from "fetchPresentations",
     PATTERNS: patterns from "fetchDrills"
 );

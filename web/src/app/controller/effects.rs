@@ -19,9 +19,9 @@ use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
 use crate::activity::workbench::library::Resource;
 use crate::activity::workbench::terminal::TerminalEvent;
-use crate::app::share::save;
+use crate::app::share::{Source, open_session, save};
 use crate::browser::dom::{element_by_selector, focus_title, restore_lost_focus};
-use crate::browser::fetch::fetch_file;
+use crate::browser::fetch::{fetch_file, when_settled};
 use crate::browser::storage::Stores;
 use crate::browser::{now_ms, random_seed, today};
 use crate::place::presenting::set_presenting;
@@ -159,6 +159,7 @@ fn perform(controller: &Rc<Controller>, effect: Effect) {
         Effect::Describe(subject) => {
             crate::place::teacher_tools::describe_step(&controller.activity(), *subject, answer)
         }
+        Effect::DrawCase(id) => crate::place::library::draw_case(controller.activity(), id, answer),
         Effect::Confirm(question, event) => {
             if confirm(&question) {
                 answer(event);
@@ -205,7 +206,13 @@ fn handle_page_request(controller: &Rc<Controller>, request: PageRequest) {
         PageRequest::OpenSession(text) => {
             super::address::push_history_entry();
             controller.dispatch(Event::Show(Pane::Console));
-            crate::app::share::open_session(controller, crate::app::share::Source::File(text), false);
+            let opened = open_session(controller, Source::File(text), false);
+            let controller = Rc::clone(controller);
+            when_settled(&opened.promise, move |result| {
+                if result.is_ok() {
+                    controller.submit_action(Action::Play);
+                }
+            });
         }
         PageRequest::OpenSection(section) => open_section(controller, section),
         PageRequest::Report(section, text) => {

@@ -286,8 +286,8 @@ impl Controller {
     }
 
     fn exec_now(self: &Rc<Self>, host: &str, line: String) -> Deferred {
-        if !self.state().offers_explanations() && crate::activity::explanation::asks_why(&line) {
-            let text = fill("The lab does not explain this task while you work on it.", &[]);
+        if self.state().refuses(&line) {
+            let text = fill("The lab does not explain this task.", &[]);
             let refused = Deferred::new();
             refused.reject(&text);
             self.show_notice(text);

@@ -84,15 +84,25 @@ pub(crate) fn url_query() -> String {
     crate::browser::site::query_with_class() + appended
 }
 
-const CONTENT_PARAMS: [&str; 9] =
-    ["scene", "lesson", "step", "drill", "incident", "exam", "task", "puzzle", "logs"];
+const CONTENT_PARAMS: [&str; 10] = [
+    "scene",
+    "lesson",
+    "step",
+    "drill",
+    "incident",
+    "troubleshoot",
+    "exam",
+    "task",
+    "puzzle",
+    "logs",
+];
 
 /// The parameters that name a scene, lesson, drill or scenario, without the sender's own settings.
 fn content_params(query: &str) -> String {
     // A scenario's seed selects its variant, and is not the session's seed.
-    let is_scenario = query.starts_with("incident=") || query.starts_with("exam=");
+    let is_scenario = ["incident=", "troubleshoot", "exam="].iter().any(|it| query.starts_with(it));
     let is_kept = |pair: &&str| {
-        let name = pair.split_once('=').map_or("", |(name, _)| name);
+        let name = pair.split_once('=').map_or(*pair, |(name, _)| name);
         CONTENT_PARAMS.contains(&name) || (is_scenario && name == "seed")
     };
     query.split('&').filter(is_kept).collect::<Vec<_>>().join("&")

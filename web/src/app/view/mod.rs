@@ -146,9 +146,11 @@ pub(crate) fn App(props: &AppProps) -> Html {
     use_reports(controller, &state);
     // Whatever shows a pane also closes the section.
     let library = &state.page.library;
-use_watch((library.section, library.is_searching()), controller.clone(), move |_, controller| {
-        follow_section(&controller)
-    });
+    use_watch(
+        (library.section, library.is_searching()),
+        controller.clone(),
+        move |_, controller| follow_section(&controller),
+    );
 
     let screen = state.screen();
     let needs = layout_needs(&state, &screen);

@@ -17,6 +17,7 @@ use crate::browser::storage::Stores;
 use crate::widgets::ByIdentity;
 use classroom::{Assignment, DecodeError, Item, ItemResult, SET_DRILLS, Score, Submission};
 use practice::TaskAttempt;
+use practice::faults::Request;
 
 /// Joins the assignment in the URL, or continues the one that was active.
 pub(crate) fn restore_assignment(page: &ActivityHandle) {
@@ -107,7 +108,8 @@ impl ActiveAssignment {
                     result.steps = steps.map(|id| step(id)).collect();
                 }
                 Item::Incident(id) => {
-                    result.steps.extend(catalogue.incident(id).map(|_| step(INCIDENT_STEP)))
+                    let is_known = catalogue.incident(id).is_some() || Request::parse(id).is_some();
+                    result.steps.extend(is_known.then(|| step(INCIDENT_STEP)))
                 }
                 Item::Puzzle(id) => {
                     let is_known = catalogue.puzzle(id).is_some() || find_puzzle(id).is_some();

@@ -8,8 +8,10 @@ pub(crate) mod course;
 pub(crate) mod search;
 pub(crate) mod view;
 
+use crate::activity::event::ActivityEvent;
 use crate::activity::handle::ActivityHandle;
 use crate::activity::learner::LearnerEvent;
+use crate::activity::lesson::{case, update::LessonEvent};
 use crate::activity::link::Link;
 use crate::activity::workbench::library;
 use crate::activity::workbench::library::Library;
@@ -22,6 +24,21 @@ use std::rc::Rc;
 /// Downloads the index and the contents, unless they are there, and calls `then` even if that fails.
 pub(crate) fn with_library(page: &ActivityHandle, then: fn(&ActivityHandle)) {
     page.when_loaded(library::CONTENTS, move |page| page.when_loaded(library::INDEX, then));
+}
+
+/// Loads the catalogue of faults and its code, and draws the case of the lesson with this id.
+pub(crate) fn draw_case(
+    page: ActivityHandle,
+    id: String,
+    answer: impl Fn(ActivityEvent) + 'static,
+) {
+    yew::platform::spawn_local(async move {
+        let code = case::load_code().await;
+        page.when_loaded(code.faults, move |page| {
+            let drawn = (code.draw)(&page.state().page.library, &id);
+            answer(LessonEvent::Case(drawn).into());
+        });
+    });
 }
 
 /// Opens a lesson that the learner has picked. A path becomes the one that decides the next lesson.

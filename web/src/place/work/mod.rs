@@ -247,6 +247,11 @@ fn describe_session(params: &Params, library: &Library) -> (AttrValue, String) {
     let catalogue = library.catalogue();
     let (kind, id, title) = match Link::from_params(params) {
         Link::Lesson(link) => match Reference::parse(&link.lesson) {
+            Some(Reference::Incident { id, seed })
+                if practice::faults::Request::parse(&id).is_some() =>
+            {
+                (say("Break my cluster"), id, Some(fill("Seed {0}", &[&seed])))
+            }
             Some(Reference::Incident { id, .. }) => {
                 let title = catalogue
                     .and_then(|it| it.incident(&id)?.scenario.text(&language))

@@ -254,7 +254,7 @@ mod tests {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..");
         let mut count = 0;
         let pages = read_pages(&root, "README.md", &read_scenes(&root).unwrap()).unwrap();
-for path in pages.keys().filter(|it| root.join(it).is_file()) {
+        for path in pages.keys().filter(|it| root.join(it).is_file()) {
             // A link has the form [`Type::name()`](path).
             let markdown = read(&root, path).unwrap();
             for link in markdown.split("[`").skip(1) {

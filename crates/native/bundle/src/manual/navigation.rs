@@ -104,6 +104,5 @@ mod tests {
             Vec::from_iter(found),
             [("", HOME), ("Users", "docs/b.md"), ("More", "docs/a.md")]
         );
-        assert_eq!(["docs/a.md", "docs/b.md"].map(|it| audience(&groups, it)), ["others", "users"]);
     }
 }

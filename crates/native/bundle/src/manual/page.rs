@@ -41,7 +41,9 @@ impl Page {
         let mut after_block = String::new();
         let mut is_in_source_link = false;
         for (at, event) in events.iter().enumerate() {
-            if let (Event::Text(text) | Event::Code(text), Some(heading)) = (event, page.headings.last_mut()) {
+            if let (Event::Text(text) | Event::Code(text), Some(heading)) =
+                (event, page.headings.last_mut())
+            {
                 heading.section_text.extend([text, " "]);
             }
             if is_in_source_link {

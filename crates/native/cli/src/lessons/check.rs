@@ -161,6 +161,7 @@ impl<'c> Printer<'c> {
 
         let total = course.lessons.len()
             + course.scenarios.len()
+            + course.faults.kinds.len()
             + course.scenes.len()
             + course.catalogue.puzzles.len()
             + course.drills.len();
@@ -195,6 +196,10 @@ impl<'c> Printer<'c> {
             }
             Event::SceneHolds { scene, after_s } => self.print(&format_scene_line(scene, after_s)),
             Event::PuzzleSolved(line) => self.print(&line),
+            Event::CaseRan { name, explanation } => {
+                let why = explanation.map(|it| format!(": Why? says: {it}"));
+                self.print(&format!("{name}{}", why.unwrap_or_default()))
+            }
             Event::DrillPassed(id) => self.print(&format!("drill {id}: its solution passes")),
         }
     }

@@ -149,8 +149,9 @@ pub(crate) fn read_sources(dir: &str) -> Result<(Sources, Vec<&'static str>)> {
     sources.external_drills =
         prover::drills::built_in_drills().iter().map(|it| it.id.clone()).collect();
     let mut added = Vec::new();
+    let has_faults = sources.texts().any(|it| it.0.starts_with("faults/"));
     for (path, text) in scenes::BUILT_IN {
-        if !sources.has_text(path) {
+        if !sources.has_text(path) && (has_faults || !path.starts_with("setups/")) {
             sources.add_text(path, text);
             added.push(*path);
         }

@@ -5,6 +5,7 @@ mod curl;
 mod getent;
 mod internet;
 mod ip;
+mod lsof;
 mod nc;
 mod netstat;
 mod ss;
@@ -20,6 +21,8 @@ pub(crate) static TOOLS: &[Tool] = &[
     tool!(["getent"], getent::getent, getent::GETENT),
     // Its options are whole words after one dash, and may be abbreviated.
     tool!(["ip"], ip::ip, own & []),
+    // The values of its options are optional.
+    tool!(["lsof"], lsof::lsof, own & []),
     tool!(["nc", "netcat"], nc::nc, nc::NC),
     tool!(["netstat"], netstat::netstat, netstat::NETSTAT),
     tool!(["scp"], ssh::scp, ssh::SCP),

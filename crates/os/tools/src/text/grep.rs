@@ -142,6 +142,18 @@ pub(super) async fn grep(process: Process) -> ToolResult {
             Ok(regex) => regexes.push(regex),
             Err(error) => return process.fail(2, error).await,
         }
+
+        // The first alternative that matches wins, although only a later one may end in the right place.
+        let end = options.last_of("wx").map(|it| if it == 'x' { "$" } else { r"\b" });
+        let anchored =
+            end.filter(|_| line.contains('|') && !options.has('P')).and_then(|end| match dialect {
+                Dialect::Basic => Some(format!(r"\({line}\){end}")),
+                Dialect::Extended => Some(format!("({line}){end}")),
+                _ => None,
+            });
+        regexes.extend(
+            anchored.and_then(|it| compile(&it, dialect, ignore_case).ok()).map(Regex::Posix),
+        );
     }
     let lines = |letter| match options.value(letter) {
         Some(text) => text.parse().map(Some).map_err(|_| text),

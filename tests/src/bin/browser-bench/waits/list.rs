@@ -50,6 +50,9 @@ pub(super) fn all() -> Vec<Wait> {
     for incident in &course.catalogue.incidents {
         add("incident", format!("incident={}&seed=1", incident.scenario.id));
     }
+    for seed in 1..=12 {
+        add("fault", format!("troubleshoot&seed={seed}"));
+    }
     for exam in &course.catalogue.exams {
         for task in exam.drawn(1).tasks {
             add("exam-task", format!("exam={}&seed=1&task={}", exam.id, task.scenario.id));

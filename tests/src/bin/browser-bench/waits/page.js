@@ -30,7 +30,7 @@ const waitsForPlay = () => find('[data-testid=console-play]')?.checkVisibility()
 
 /** Resolves when the address's activity has run a first command, or has opened paused. */
 async function usable() {
-  const isActivity = /(lesson|drill|incident|exam)=/.test(location.search);
+  const isActivity = /(lesson|drill|incident|exam|troubleshoot)[=&]/.test(location.search);
   for (; ; await sleep(5)) {
     find('[data-testid=exam-start]:enabled')?.click();
     if (!lab() || (isActivity && (find('[data-testid=exam-start]') || !find('[data-step], [data-drill], [data-incident], [data-exam]')))) continue;

@@ -156,7 +156,7 @@ fn render_event_list(events: &[(u64, Event)]) -> Html {
 }
 
 /// Links to the lessons that teach what the incident needs.
-fn render_related_lessons(props: &Props, ids: &[String]) -> Html {
+pub(crate) fn render_related_lessons(props: &Props, ids: &[String]) -> Html {
     let cards = props.library.cards().iter().filter(|card| ids.contains(&card.id));
     let link = |card: &lesson_data::LessonCard| {
         let text = localised_card_text(card, &language::current_code())?;

@@ -1,14 +1,14 @@
 //! The lesson pane during an incident: the alert, the application's health and the conditions for
 //! resolving it. The debrief replaces them at the end.
 
-mod debrief;
+pub(super) mod debrief;
 
 use super::update::LessonEvent;
 use super::view::guidance::render_condition;
 use super::view::prose::render_blocks;
 use super::view::step::{render_goals, render_hints};
 use super::view::{Props, render_back_button, render_reset_button, render_status};
-use super::{Phase, Run};
+use super::{Phase, Run, case};
 use crate::activity::guide::report::render_report_item;
 use crate::browser::language::{fill, say};
 use crate::widgets::button::button;
@@ -29,6 +29,7 @@ pub(crate) fn render_incident(
     lesson: &Lesson,
     run: &Run,
     scroller: &NodeRef,
+    case_code: Option<case::Code>,
 ) -> Html {
     let (Some(Reference::Incident { id, seed }), Some(step)) =
         (Reference::parse(&lesson.id), lesson.steps.first())
@@ -36,10 +37,15 @@ pub(crate) fn render_incident(
         return Html::default();
     };
     let page = &props.page;
+    // A case's debrief stays while its short way is shown.
+    let run = if props.learning.demo_run.is_some() { &props.learning.run } else { run };
     let is_over = is_over(run);
     let incident = props.library.catalogue().and_then(|it| it.incident(&id));
-    let (content, actions) = match incident.filter(|_| is_over) {
-        Some(incident) => {
+    let (content, actions) = match (&props.learning.search, incident.filter(|_| is_over)) {
+        (Some(search), _) => {
+            case_code.map(|it| (it.render)(props, search, lesson, step, run)).unwrap_or_default()
+        }
+        (_, Some(incident)) => {
             let again = page.callback(LessonEvent::Repeat);
             let actions = html! {
                 <>
@@ -51,8 +57,13 @@ pub(crate) fn render_incident(
             };
             (debrief::render_debrief(props, lesson, incident, run), actions)
         }
-        None => (render_alert(props, lesson, step, run), render_actions(props, step, run)),
+        _ => (render_alert(props, lesson, step, run), render_actions(props, step, run)),
     };
+    let diagram = button("incident-diagram", say("Show the diagram, as a hint"))
+        .hidden(!props.learning.hides_cause() || !props.learning.allows_help())
+        .disabled(run.phase != Phase::Open)
+        .on_click(page.callback(LessonEvent::ShowDiagram));
+    let menu = html! { <>{ diagram }{ render_report_item(page) }</> };
     html! {
         <div
             key="incident"
@@ -65,9 +76,9 @@ pub(crate) fn render_incident(
         >
             <div class="lesson-head" hidden={props.is_compact()}>
                 <div class="breadcrumb">
-                    { render_back_button(page, &crate::browser::language::current_code(), &say("Incidents")) }
+                    { render_back_button(page, &crate::browser::language::current_code(), &say("Troubleshooting")) }
                     <span class="place" hidden={!is_over}>{ fill("Seed {0}", &[&seed]) }</span>
-                    { render_menu("guide-menu", say("More"), say("More options"), render_report_item(page)) }
+                    { render_menu("guide-menu", say("More"), say("More options"), menu) }
                 </div>
             </div>
             { render_status(props, run) }
@@ -132,7 +143,7 @@ fn render_alert(props: &Props, lesson: &Lesson, step: &LessonStep, run: &Run) ->
     }
 }
 
-fn render_actions(props: &Props, step: &LessonStep, run: &Run) -> Html {
+pub(super) fn render_actions(props: &Props, step: &LessonStep, run: &Run) -> Html {
     let page = &props.page;
     if !props.learning.allows_help() {
         return render_reset_button(page, say("Start again"));

@@ -14,7 +14,7 @@ pub(crate) mod step_bar;
 use super::screen::{Lead, StepPhase};
 use super::sequence::Onward;
 use super::update::LessonEvent;
-use super::{LessonState, Phase, Run, incident};
+use super::{LessonState, Phase, Run, case, incident};
 use crate::activity::guide::setup::{SetupProgress, render_progress_bar};
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::learner::Learner;
@@ -28,6 +28,7 @@ use crate::browser::site::Embed;
 use crate::session::branches::Branches;
 use crate::session::diagram::Walkthrough;
 use crate::widgets::button::button;
+use crate::widgets::on_demand::use_on_demand;
 use crate::widgets::reveal::use_reveal;
 use crate::widgets::{ByIdentity, render_if, use_watch};
 use actions::render_step_actions;
@@ -96,11 +97,14 @@ pub(crate) fn LessonPane(props: &Props) -> Html {
     let phase = StepPhase::of(&run, props.onward) as usize + 4 * usize::from(run.is_unfolded);
     let trigger = [run.hints, run.attempts.len() + watched, props.pane as usize + 3 * phase];
     let scroller = use_reveal(newest_part_selector(props, &run), trigger);
+    let case_code = use_on_demand(learning.search.is_some(), case::load_code());
     let is_hidden = props.is_covered;
     let body = match lesson {
         _ if is_hidden => html! { <div key="closed" /> },
         Some(lesson) => match learning.category() {
-            Category::Incidents => incident::render_incident(props, lesson, &run, &scroller),
+            Category::Incidents => {
+                incident::render_incident(props, lesson, &run, &scroller, case_code)
+            }
             Category::Exams => render_exam(props, lesson, &run),
             _ => render_lesson(props, lesson, &run, &scroller),
         },

@@ -17,9 +17,12 @@ use crate::widgets::{capture, render_if, use_watch};
 use classroom::{
     Assignment, INSTRUCTIONS_CHARS_MAX, ITEMS_MAX, Item, LIMIT_MINUTES_MAX, TITLE_CHARS_MAX,
 };
+use practice::faults::{Family, Request};
 use session_format::lesson_link;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
+
+const FAULTS_PER_FAMILY: usize = 3;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct Props {
@@ -247,6 +250,11 @@ fn render_choices(Props { course, .. }: &Props, draft: &UseReducerHandle<Draft>)
         groups.push(group(say("Puzzles").into(), puzzles.collect()));
         let incidents = catalogue.incidents.iter().map(|it| Item::Incident(it.scenario.id.clone()));
         groups.push(group(say("Incidents").into(), incidents.collect()));
+        let faults = Family::ALL.into_iter().flat_map(|family| {
+            (1..=FAULTS_PER_FAMILY)
+                .map(move |at| Item::Incident(Request::OfFamily(family, at).id()))
+        });
+        groups.push(group(say("Break my cluster").into(), faults.collect()));
         let exams = catalogue.exams.iter().map(|exam| Item::Exam(exam.id.clone()));
         groups.push(group(say("Exams (assigned alone)").into(), exams.collect()));
     }

@@ -24,6 +24,7 @@ use board::whiteboard::Question;
 use classroom::{Assignment, Item, Outcome, Submission};
 use lesson_data::{CardText, LessonIndex};
 use practice::Catalogue;
+use practice::faults::{self, Request};
 use session_format::demonstration::Part;
 use yew::prelude::*;
 
@@ -157,6 +158,15 @@ impl Course {
             let topic = drills::Topic::all().into_iter().find(|it| it.id() == *id)?;
             let title = fill("Five drills: {0}", &[&say(topic.as_str())]);
             return Some((CardText { language, title, ..CardText::default() }, SET_MINUTES));
+        }
+        if let (Item::Incident(_), Some(Request::OfFamily(family, number))) =
+            (item, Request::parse(item.id()))
+        {
+            let title = fill("{0}: fault {1}", &[&say(family.title()), &number]);
+            return Some((
+                CardText { language, title, ..CardText::default() },
+                faults::MINUTES.into(),
+            ));
         }
         if let (Item::Puzzle(_), Some(puzzle)) = (item, find_puzzle(item.id())) {
             // Many questions have the same words, so the logs tell them apart.

@@ -44,7 +44,8 @@ pub(super) fn use_answers() -> Result<Rc<Loaded>, String> {
                 let loaded = files.and_then(|files| {
                     let files = Array::from(&files);
                     let answers = primitives::decode(&Uint8Array::new(&files.get(0)).to_vec())?;
-                    let words = Language::parse(files.get(1).as_string().unwrap_or_default().leak());
+                    let words =
+                        Language::parse(files.get(1).as_string().unwrap_or_default().leak());
                     Ok(Rc::new(Loaded { answers, words, language: language.clone() }))
                 });
                 LOADED.set(loaded.clone().ok());

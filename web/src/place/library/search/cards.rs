@@ -18,7 +18,7 @@ use why_data::markup::code;
 use yew::prelude::*;
 
 fn render_card(kind: impl Into<Html>, title: Html, content: Html) -> Html {
-    html! { <section class="answer"><p class="muted">{ kind.into() }</p>{ title }{ content }</section> }
+    html! { <section class="finding"><p class="muted">{ kind.into() }</p>{ title }{ content }</section> }
 }
 
 fn render_title(text: &str) -> Html {
@@ -34,7 +34,12 @@ fn render_paragraph(text: &str) -> Html {
 }
 
 /// A screen has one primary button, so only the first error's is.
-pub(super) fn render_error(page: &ActivityHandle, loaded: &Loaded, error: &FoundError<'_>, is_first: bool) -> Html {
+pub(super) fn render_error(
+    page: &ActivityHandle,
+    loaded: &Loaded,
+    error: &FoundError<'_>,
+    is_first: bool,
+) -> Html {
     let entry = error.entry;
     let part = |title, content| html! { <div><h4>{ title }</h4>{ content }</div> };
     let library = page.state().page.library.clone();
@@ -44,29 +49,35 @@ pub(super) fn render_error(page: &ActivityHandle, loaded: &Loaded, error: &Found
             .on_click(page.callback(Link::lesson(entry.lesson.clone())))
     });
     let reproduce = page.callback(PageRequest::OpenSession(entry.reproduction.clone()));
-    render_card(say("Error"), render_title(&error.quote), html! {
-        <>
-            <div class="answer-parts">
-                { part(say("Cause"), render_paragraph(&loaded.say(&entry.cause))) }
-                { (!entry.check.is_empty()).then(|| part(say("Check"), render_command(&entry.check))) }
-                { part(say("Fix"), render_paragraph(&loaded.say(&entry.fix))) }
-            </div>
-            <div class="verbs">
-                { button("look-up-reproduce", say("See it happen")).class(is_first.then_some("primary"))
-                    .on_click(reproduce) }
-                { lesson }
-            </div>
-        </>
-    })
+    render_card(
+        say("Error"),
+        render_title(&error.quote),
+        html! {
+            <>
+                <div class="finding-parts">
+                    { part(say("Cause"), render_paragraph(&loaded.say(&entry.cause))) }
+                    { (!entry.check.is_empty()).then(|| part(say("Check"), render_command(&entry.check))) }
+                    { part(say("Fix"), render_paragraph(&loaded.say(&entry.fix))) }
+                </div>
+                <div class="verbs">
+                    { button("look-up-reproduce", say("See it happen")).class(is_first.then_some("primary"))
+                        .on_click(reproduce) }
+                    { lesson }
+                </div>
+            </>
+        },
+    )
 }
 
 pub(super) fn render_flag(loaded: &Loaded, flag: &FoundFlag<'_>) -> Html {
     let (owner, meaning, mistake, facts) = match flag {
-        FoundFlag::Global(flag) => (flag.program.name(), flag.meaning, flag.mistake, list_facts(flag)),
+        FoundFlag::Global(flag) => {
+            (flag.program.name(), flag.meaning, flag.mistake, list_facts(flag))
+        }
         FoundFlag::Command(flag) => (&*flag.commands, &*flag.meaning, None, Vec::new()),
     };
     let title = html! {
-        <div class="answer-title">
+        <div class="finding-title">
             { render_title(&format!("--{}", flag.name())) }
             <p class="hint">{ render_code_spans(&facts.join(" \u{b7} ")) }</p>
         </div>
@@ -87,9 +98,12 @@ fn list_facts(flag: &Flag<'_>) -> Vec<String> {
         older.map(|(release, value)| fill("`{0}` up to {1}", &[&value, &release])),
         flag.variable().map(|it| fill("variable `{0}`", &[&it])),
         key.map(|it| fill("key `{0}`", &[&it])),
-        releases.first().zip(releases.last()).map(|(first, last)| match first == last {
-            true => fill("only in {0}", &[first]),
-            false => fill("{0} to {1}", &[first, last]),
+        releases.first().zip(releases.last()).map(|(first, last)| {
+            if first == last {
+                fill("only in {0}", &[first])
+            } else {
+                fill("{0} to {1}", &[first, last])
+            }
         }),
     ];
     facts.into_iter().flatten().collect()
@@ -98,14 +112,15 @@ fn list_facts(flag: &Flag<'_>) -> Vec<String> {
 pub(super) fn render_tasks(loaded: &Loaded, tasks: &[&Task]) -> Html {
     let task = |task: &&Task| {
         // v3 comes first, because most people need that. etcdutl is named only where it has a command.
-        let forms = [1, 2, 0].into_iter().filter(|at| *at != 2 || task.commands[2].is_ok()).map(|at| {
-            let form = match &task.commands[at] {
-                Ok(line) => render_command(line),
-                Err(reason) => html! { <p class="muted">{ loaded.say(reason) }</p> },
-            };
-            html! { <div><h4 translate="no">{ PROGRAMS[at] }</h4>{ form }</div> }
-        });
-        html! { <><h3>{ loaded.say(&task.title) }</h3><div class="answer-parts">{ for forms }</div></> }
+        let forms =
+            [1, 2, 0].into_iter().filter(|at| *at != 2 || task.commands[2].is_ok()).map(|at| {
+                let form = match &task.commands[at] {
+                    Ok(line) => render_command(line),
+                    Err(reason) => html! { <p class="muted">{ loaded.say(reason) }</p> },
+                };
+                html! { <div><h4 translate="no">{ PROGRAMS[at] }</h4>{ form }</div> }
+            });
+        html! { <><h3>{ loaded.say(&task.title) }</h3><div class="finding-parts">{ for forms }</div></> }
     };
     render_card(say("Command"), Html::default(), tasks.iter().map(task).collect())
 }
@@ -121,15 +136,17 @@ pub(super) fn render_term(loaded: &Loaded, term: &Term) -> Html {
 }
 
 pub(super) fn render_path(path: &Path<'_>) -> Html {
-    let directory = path.resource.map_or(path.text.clone(), |it| format!("/registry/{}", it.directory));
+    let directory =
+        path.resource.map_or(path.text.clone(), |it| format!("/registry/{}", it.directory));
     let note = note_for_key(format!("{directory}/").as_bytes()).filter(|_| !path.is_misplaced);
     let values = [&path.namespace, &path.name].map(|it| it.as_deref().map(code));
     let meaning = match (path.resource, &values) {
         (None, _) if note.is_some() => String::new(),
         (None, _) => fill("This is not the directory of a built-in resource.", &[]),
-        (Some(it), _) if path.is_misplaced => {
-            fill("There is no such key. Objects of the kind {0} are in `{1}`.", &[&it.kind, &directory])
-        }
+        (Some(it), _) if path.is_misplaced => fill(
+            "There is no such key. Objects of the kind {0} are in `{1}`.",
+            &[&it.kind, &directory],
+        ),
         (Some(it), [Some(namespace), Some(name)]) => {
             fill("The key of the {0} `{1}` in the namespace `{2}`.", &[&it.kind, name, namespace])
         }
@@ -142,7 +159,9 @@ pub(super) fn render_path(path: &Path<'_>) -> Html {
 
     let quote = |word: &str| host_query::command_line::quote(word).to_string();
     let etcdctl = match &path.name {
-        Some(_) if !path.is_misplaced => format!("etcdctl get {} --print-value-only | auger decode", quote(&path.text)),
+        Some(_) if !path.is_misplaced => {
+            format!("etcdctl get {} --print-value-only | auger decode", quote(&path.text))
+        }
         _ => {
             let prefix = if path.is_misplaced { &directory } else { &path.text };
             format!("etcdctl get {} --prefix --keys-only", quote(&format!("{prefix}/")))
@@ -152,13 +171,22 @@ pub(super) fn render_path(path: &Path<'_>) -> Html {
         let name = path.name.as_ref().map(|name| format!(" {} -o yaml", quote(name)));
         let all = it.is_namespaced.then(|| " -A".into());
         let scope = path.namespace.as_ref().map(|it| format!(" -n {}", quote(it))).or(all);
-        render_command(&format!("kubectl get {}{}{}", it.plural, name.unwrap_or_default(), scope.unwrap_or_default()))
+        render_command(&format!(
+            "kubectl get {}{}{}",
+            it.plural,
+            name.unwrap_or_default(),
+            scope.unwrap_or_default()
+        ))
     });
-    render_card(say("Kubernetes in etcd"), render_title(&path.text), html! {
-        <>
-            { (!meaning.is_empty()).then(|| render_paragraph(&meaning)) }
-            { note.map(|it| html! { <p>{ say(it) }</p> }) }
-            <div class="answer-parts">{ render_command(&etcdctl) }{ kubectl }</div>
-        </>
-    })
+    render_card(
+        say("Kubernetes in etcd"),
+        render_title(&path.text),
+        html! {
+            <>
+                { (!meaning.is_empty()).then(|| render_paragraph(&meaning)) }
+                { note.map(|it| html! { <p>{ say(it) }</p> }) }
+                <div class="finding-parts">{ render_command(&etcdctl) }{ kubectl }</div>
+            </>
+        },
+    )
 }

@@ -36,14 +36,15 @@ fn Sheet(Props { page }: &Props) -> Html {
         let rows = tasks.iter().map(|task| render_task(page, &loaded, task));
         [heading(loaded.say(&tasks[0].topic))].into_iter().chain(rows).collect::<Html>()
     };
-    let flags = flag_table::parse(&loaded.answers.flag_table, Program::Etcdctl).into_iter().map(|flag| {
-        html! {
-            <tr>
-                <th scope="row"><code translate="no">{ format!("--{}", flag.name) }</code></th>
-                <td colspan="3">{ render_code_spans(&loaded.say(flag.meaning)) }</td>
-            </tr>
-        }
-    });
+    let flags =
+        flag_table::parse(&loaded.answers.flag_table, Program::Etcdctl).into_iter().map(|flag| {
+            html! {
+                <tr>
+                    <th scope="row"><code translate="no">{ format!("--{}", flag.name) }</code></th>
+                    <td colspan="3">{ render_code_spans(&loaded.say(flag.meaning)) }</td>
+                </tr>
+            }
+        });
     html! {
         <>
             <p class="hint">
@@ -79,7 +80,9 @@ fn render_task(page: &ActivityHandle, loaded: &Loaded, task: &Task) -> Html {
                 plain_button(html! { <span translate="no">{ render_command_line(command) }</span> })
                     .class("cheat machine")
                     .title(say("Insert in the terminal"))
-                    .on_click(page.callback(TerminalEvent::Insert(command.replace("etcdctl ", program))))
+                    .on_click(
+                        page.callback(TerminalEvent::Insert(command.replace("etcdctl ", program))),
+                    )
             }
         };
         html! { <td data-tool={PROGRAMS[at]}>{ content }</td> }

@@ -41,7 +41,9 @@ fn FlagHelp(Props { question }: &Props) -> Html {
         }
     });
     let content = match cards {
-        Ok(cards) if cards.is_empty() => html! { <p>{ say("This screen has no flag of etcd.") }</p> },
+        Ok(cards) if cards.is_empty() => {
+            html! { <p>{ say("This screen has no flag of etcd.") }</p> }
+        }
         Ok(cards) => cards.into_iter().collect(),
         Err(text) => html! { <p>{ text }</p> },
     };

@@ -42,7 +42,11 @@ pub(super) fn use_search(is_needed: bool) -> Option<Search> {
     use_on_demand(is_needed, load_search())
 }
 
-pub(super) fn render_results(search: Option<Search>, props: &Props, listing: Option<&Listing<'_>>) -> Html {
+pub(super) fn render_results(
+    search: Option<Search>,
+    props: &Props,
+    listing: Option<&Listing<'_>>,
+) -> Html {
     match search {
         Some(search) => (search.render_results)(props, listing),
         None => html! { <p class="hint">{ say("Loading\u{2026}") }</p> },

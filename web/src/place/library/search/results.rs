@@ -43,7 +43,8 @@ fn Results(ResultsProps { page, library, rule, activities }: &ResultsProps) -> H
     let loaded = match use_answers() {
         Ok(_) if query.len() > BYTES_MAX => {
             let limit = draw::wording::format_bytes(BYTES_MAX as u64);
-            let text = fill("This text is larger than {0}. Paste only the part about etcd.", &[&limit]);
+            let text =
+                fill("This text is larger than {0}. Paste only the part about etcd.", &[&limit]);
             return html! { <p class="callout bad" role="alert">{ text }</p> };
         }
         Ok(loaded) => loaded,
@@ -63,9 +64,10 @@ fn Results(ResultsProps { page, library, rule, activities }: &ResultsProps) -> H
     });
     let notice = match rule {
         LookUp::FlagsOnly => Some(say("During this task, the search explains only flags.").into()),
-        _ if found != all => {
-            Some(button("look-up-reveal", say("Show the answer, which counts as a hint")).on_click(reveal))
-        }
+        _ if found != all => Some(
+            button("look-up-reveal", say("Show the answer, which counts as a hint"))
+                .on_click(reveal),
+        ),
         _ if !found.is_empty() => None,
         _ if links.is_empty() => Some(say("The lab knows nothing about this.").into()),
         _ => Some(say("The lab has no direct answer, but these may help.").into()),
@@ -83,11 +85,17 @@ fn Results(ResultsProps { page, library, rule, activities }: &ResultsProps) -> H
     }
 }
 
-fn render_answer(page: &ActivityHandle, loaded: &Loaded, query: &AttrValue, found: &Found<'_>) -> Html {
+fn render_answer(
+    page: &ActivityHandle,
+    loaded: &Loaded,
+    query: &AttrValue,
+    found: &Found<'_>,
+) -> Html {
     let errors = found.errors.iter().enumerate();
-    let errors = errors.map(|(at, it)| cards::render_error(page, loaded, it, at == 0 && !found.is_configuration));
+    let errors = errors
+        .map(|(at, it)| cards::render_error(page, loaded, it, at == 0 && !found.is_configuration));
     html! {
-        <div class="answers" data-testid="look-up-answer">
+        <div class="found" data-testid="look-up-answer">
             <>{ for errors }</>
             { found.is_configuration.then(|| html! { <Review page={page.clone()} text={query} /> }) }
             { found.path.as_ref().map(cards::render_path) }

@@ -75,7 +75,7 @@ pub(super) fn Review(Props { page, text }: &Props) -> Html {
         update_library(&page, |it| it.query = field_value(&event));
     });
     html! {
-        <section class="review" data-testid="review" aria-busy={result.is_none().to_string()}>
+        <section class="own-file" data-testid="review" aria-busy={result.is_none().to_string()}>
             <div class="library-head">
                 <div role="status">
                     <h2>{ headline }</h2>
@@ -85,7 +85,7 @@ pub(super) fn Review(Props { page, text }: &Props) -> Html {
             </div>
             { review.outcome.map(render_outcome) }
             { render_lines(&loaded, text, review) }
-            <div class="review-assumed" hidden={review.assumed.is_empty()}>
+            <div class="own-file-assumed" hidden={review.assumed.is_empty()}>
                 <h3>{ say("The lab assumed") }</h3>
                 <ul>{ for review.assumed.chunks(1).map(|it| html! { <li>{ render_sentences(&loaded, it) }</li> }) }</ul>
             </div>
@@ -154,7 +154,8 @@ fn render_outcome(Outcome { starts, local_put, remote_put }: Outcome) -> Html {
         (remote_put, say("A put from another machine")),
     ];
     let chip = |(is_true, claim): (bool, AttrValue)| {
-        let (class, mark) = if is_true { ("chip good", "\u{2713} ") } else { ("chip bad", "\u{2715} ") };
+        let (class, mark) =
+            if is_true { ("chip good", "\u{2713} ") } else { ("chip bad", "\u{2715} ") };
         html! { <li {class}>{ mark }{ claim }</li> }
     };
     html! { <ul class="verbs" data-testid="review-results">{ for claims.map(chip) }</ul> }
@@ -196,5 +197,5 @@ fn render_lines(loaded: &Loaded, text: &str, review: &review::Review) -> Html {
             }
         })
     };
-    html! { <ol class="review-lines" data-testid="review-lines">{ for (1..).zip(text.lines()).filter_map(row) }</ol> }
+    html! { <ol class="own-file-lines" data-testid="review-lines">{ for (1..).zip(text.lines()).filter_map(row) }</ol> }
 }

@@ -1,11 +1,14 @@
 //! The learner's home, at the top of Lessons: the next lesson, the path, and two other things to do.
 
 use super::Listing;
+use super::faults::break_cluster;
 use crate::activity::drill::practice::{describe_next_review, render_week};
 use crate::activity::guide::review::render_review_button;
 use crate::activity::handle::ActivityHandle;
 use crate::activity::learner::LearnerEvent;
+use crate::activity::learner::progress::DEFAULT_PATH;
 use crate::activity::learner::review::review;
+use crate::activity::lesson::case::choice::PATH_FAULTS;
 use crate::activity::lesson::localised_card_text;
 use crate::activity::link::Link;
 use crate::browser::dom::element_by_testid;
@@ -48,6 +51,21 @@ impl Listing<'_> {
     }
 
     fn render_next(&self, next: Option<&LessonCard>) -> Html {
+        if let Some(repaired) = self.count_path_faults() {
+            return html! {
+                <>
+                    <p class="muted" data-testid="home-place">
+                        { fill("The end of your path: fault {0} of {1}", &[&(repaired + 1), &PATH_FAULTS]) }
+                    </p>
+                    <h3>{ say("Something is wrong with your cluster") }</h3>
+                    <p class="home-summary">{ say("You get the symptom, and find the cause. About five minutes.") }</p>
+                    <p class="home-go">
+                        { button("home-continue", say("Break my cluster")).class("primary")
+                            .on_click(break_cluster(self.page, Some("kubeadm"))) }
+                    </p>
+                </>
+            };
+        }
         let Some(card) = next else {
             return html! { <h3>{ say("You have finished every lesson") }</h3> };
         };
@@ -212,8 +230,24 @@ impl Listing<'_> {
         render_card(title, html! { <>{ text }{ render_week(&self.learner.drills) }</> }, button)
     }
 
-    /// The next puzzle for a learner who knows elections, and the story for any other.
+    /// The faults with which the default path ends, until they are repaired.
+    fn count_path_faults(&self) -> Option<usize> {
+        let path = self.course().path().filter(|it| it.id == DEFAULT_PATH)?;
+        let progress = &self.learner.progress;
+        let is_due = self.course().lessons_of(path).iter().all(|it| progress.is_finished(it));
+        Some(progress.count_faults(today()).0).filter(|it| is_due && *it < PATH_FAULTS)
+    }
+
+    /// A fault that is due, the next puzzle for a learner who knows elections, or else the story.
     fn render_suggestion(&self) -> Html {
+        if self.learner.progress.count_faults(today()).1 > 0 {
+            return render_card(
+                say("Review a fault"),
+                say("One that you have met before is due.").into(),
+                button("home-fault", say("Break my cluster"))
+                    .on_click(break_cluster(self.page, None)),
+            );
+        }
         let card = self.course().card(PUZZLE_PREREQUISITE);
         let is_ready = card.is_some_and(|card| self.learner.progress.is_finished(card));
         let mut puzzles = self.library.catalogue().into_iter().flat_map(|it| it.current_puzzles());

@@ -1,6 +1,7 @@
 //! The shown section with the tabs of its place, or the results of the search.
 
 pub(crate) mod cards;
+mod faults;
 pub(crate) mod home;
 mod lessons;
 mod lists;
@@ -9,8 +10,8 @@ mod scenarios;
 mod teach;
 
 use super::{load_translated_documents, search, with_library};
-use crate::activity::explanation::LookUp;
 use crate::activity::Activity;
+use crate::activity::explanation::LookUp;
 use crate::activity::guide::review::render_review_button;
 use crate::activity::handle::{ActivityHandle, PageRequest};
 use crate::activity::learner::Learner;

@@ -1,5 +1,6 @@
 //! The sections Troubleshooting, Exams and Raft puzzles.
 
+use super::faults::FaultMap;
 use super::{Listing, render_head, render_row};
 use crate::browser::language::say;
 use practice::{Incident, PuzzleCard};
@@ -43,13 +44,11 @@ impl Listing<'_> {
         };
         html! {
             <div key="incidents">
-                { render_head(
-                    say("Incidents"),
-                    say("You are on call. You get an alert and a symptom, but no steps: find \
-                            the cause in the logs and metrics, and fix the cluster while an \
-                            application keeps writing. The details change each time."),
-                    Html::default(),
-                ) }
+                <FaultMap page={self.page.clone()} library={self.library.clone()} learner={self.learner.clone()} />
+                <div class="library-subhead">
+                    <h3>{ say("Incidents from real post-mortems") }</h3>
+                    <p class="muted">{ say("An application keeps writing while you work. 10 to 25 minutes.") }</p>
+                </div>
                 <div>{ for incidents.chunk_by(|a, b| a.level == b.level).filter_map(level) }</div>
             </div>
         }

@@ -130,6 +130,7 @@ pub enum Key {
     Up,
     Right,
     Down,
+    F1,
 }
 
 impl Key {
@@ -150,6 +151,7 @@ impl Key {
             Key::Up => '\u{e013}',
             Key::Right => '\u{e014}',
             Key::Down => '\u{e015}',
+            Key::F1 => '\u{e031}',
         }
     }
 }

@@ -229,7 +229,7 @@ fn the_status_line_appears_on_failure_or_request_and_is_not_part_of_the_output(l
 fn the_cheat_sheet_is_fetched_on_demand_and_puts_commands_into_the_line(lab: &LabPage) {
     let fetched = || {
         let names = lab.eval("return performance.getEntriesByType('resource').map((e) => e.name)");
-        names.to_string().contains("/cheats-")
+        names.to_string().contains("/answers-")
     };
     assert!(!fetched(), "it weighs on every start");
     // Letter shortcuts only work outside the console, so leave it first.

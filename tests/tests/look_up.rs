@@ -145,12 +145,13 @@ fn the_manual_is_searched_by_the_starts_of_words_in_each_language() {
         ("url PARAMET", "en", "reference.html#url-parameters"),
         ("playing with commands", "de", "puzzles.html#playing-with-commands"),
         ("证书", "zh", "errors-zh.html"),
+        ("证书", "en", "errors-zh.html"),
         ("Datenverzeichnis", "de", "errors-de.html"),
     ] {
         let sections = answers().search_manual(text, language);
         assert!(sections[0].url.starts_with(url), "{text}: {}", sections[0].url);
     }
-    assert!(answers().search_manual("证书", "en").is_empty());
+    assert!(answers().search_manual("lease", "en").iter().all(|it| it.language == "en"));
 }
 
 #[test]

@@ -160,8 +160,12 @@ impl Answers {
             return Vec::new();
         }
 
-        let sections = self.sections.iter().filter(|it| [language, "en"].contains(&&*it.language));
-        let mut hits = Vec::from_iter(sections.filter(|it| asked.all_begin_words_of(&it.words)));
+        let mut hits =
+            Vec::from_iter(self.sections.iter().filter(|it| asked.all_begin_words_of(&it.words)));
+        let is_readable = |it: &&Section| [language, "en"].contains(&&*it.language);
+        if hits.iter().any(is_readable) {
+            hits.retain(is_readable);
+        }
         hits.sort_by_cached_key(|it| {
             let [heading, page] = [&it.heading, &it.page].map(|it| index_words(it));
             let is_in_titles = asked.all_begin_words_of(&(page + &heading));

@@ -31,6 +31,7 @@ use super::controller::requests::focus_console;
 use super::grid::{Grid, Needs, Slot, StageContent, arrange, slide_box};
 use super::lazy::{LazyComponent, render_lazy, use_second_module};
 use super::share::save::{has_way_back, resume_offer};
+use crate::activity::link::Link;
 use crate::activity::screen::{Page, Screen, Stage};
 use crate::activity::state::State;
 use crate::activity::workbench::layout::{Layout, Pane};
@@ -289,10 +290,12 @@ fn has_pane_nav(state: &State, needs: &Needs) -> bool {
     let shows_both = Viewport::of(needs.window) == Viewport::Low
         && needs.pane == Pane::Cluster
         && needs.stage != StageContent::Comparison;
+    let hides_terminal =
+        needs.pane == Pane::Lesson && matches!(state.activity.link(), Link::Lesson(_));
     state.has_small_screen()
         && !needs.has_slides
         && (needs.has_guide || !(shows_both || needs.is_presenting))
-        && needs.stage != StageContent::Nothing
+        && (needs.stage != StageContent::Nothing || hides_terminal)
         && !state.is_cover()
         && !state.page.library.is_open()
         && !Embed::is_single_pane()

@@ -1,6 +1,6 @@
 //! The navigation between the panes of a small screen.
 
-use crate::activity::screen::Screen;
+use crate::activity::screen::{Screen, Stage};
 use crate::activity::state::State;
 use crate::activity::workbench::Event;
 use crate::activity::workbench::layout::Pane;
@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 pub(crate) fn render_bottom_nav(controller: &ControllerHandle, state: &State) -> Html {
     let shown = state.page.pane;
-    let Screen { has_guide_pane, is_passed, .. } = state.screen();
+    let Screen { has_guide_pane, is_passed, stage, .. } = state.screen();
     let has_editor = state.shows_demonstration_editor();
     let button = |pane: Pane| {
         let current = (pane == shown).then_some("page");
@@ -22,7 +22,11 @@ pub(crate) fn render_bottom_nav(controller: &ControllerHandle, state: &State) ->
             .with("aria-current", current)
             .on_click(controller.event_callback::<MouseEvent>(Event::Show(pane)))
     };
-    let has = |pane: &Pane| has_guide_pane || *pane != Pane::Lesson;
+    let has = |pane: &Pane| match pane {
+        Pane::Lesson => has_guide_pane,
+        Pane::Cluster => stage != Stage::Nothing || state.session.is_explaining(),
+        Pane::Console => true,
+    };
     html! {
         <nav class="tabs" aria-label={say("Panes")}>
             { for Pane::ALL.into_iter().filter(has).map(button) }

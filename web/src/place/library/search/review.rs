@@ -163,7 +163,12 @@ fn render_outcome(Outcome { starts, local_put, remote_put }: Outcome) -> Html {
 
 fn render_sentences(loaded: &Loaded, sentences: &[Sentence]) -> Html {
     let explanation = why_data::Explanation { summary: sentences.to_vec(), ..Default::default() };
-    render_code_spans(&explanation.summary_text(|it| loaded.translate(it)))
+    let is_chinese = crate::browser::language::current_code() == "zh";
+    let translate = |sentence: &Sentence| {
+        let text = loaded.translate(sentence);
+        if is_chinese && !text.ends_with(['.', '。', '？']) { text + "。" } else { text }
+    };
+    render_code_spans(&explanation.summary_text(translate))
 }
 
 fn render_lines(loaded: &Loaded, text: &str, review: &review::Review) -> Html {

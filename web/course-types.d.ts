@@ -86,6 +86,7 @@ export interface Boot {
   previewLessons(): Promise<void>;
   fetchLessons(file?: string): Promise<Uint8Array>;
   fetchDrills(): Promise<Uint8Array>;
+  fetchFaults(): Promise<Uint8Array>;
   fetchLibrary(): Promise<Uint8Array>;
   fetchPractice(): Promise<Uint8Array>;
   storeUpload(upload: [string, Uint8Array]): Promise<void>;

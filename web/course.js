@@ -72,8 +72,8 @@ async function loadLink() {
   // Another link with the same query loads no new page.
   addEventListener('hashchange', () => [fragment, ''].includes(readFragment()) || location.reload());
   if (!fragment) throw failure('LinkTruncated');
-  const [index, practice, library, drills] = await Promise.all([boot.fetchLessons(), boot.fetchPractice(), boot.fetchLibrary(), boot.fetchDrills()]);
-  const indexes = new Map(Object.entries({ index, practice, library, drills }).map(([name, bytes]) => [`lessons/${name}.bin`, bytes]));
+  const [index, practice, library, drills, faults] = await Promise.all([boot.fetchLessons(), boot.fetchPractice(), boot.fetchLibrary(), boot.fetchDrills(), boot.fetchFaults()]);
+  const indexes = new Map(Object.entries({ index, practice, library, drills, faults }).map(([name, bytes]) => [`lessons/${name}.bin`, bytes]));
   // The page's links repeat this very fragment, because its header names the course's storage.
   const report = { ...(await compile({ fragment, indexes })), fragment };
 

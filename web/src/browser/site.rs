@@ -45,7 +45,15 @@ pub(crate) fn has_content(category: Category) -> bool {
         Category::Puzzles => "puzzles",
         Category::Lessons | Category::Drills | Category::Scenes => return true,
     };
-    root_attribute("data-missing").is_none_or(|missing| !missing.contains(name))
+    !lacks(name)
+}
+
+pub(crate) fn has_faults() -> bool {
+    !lacks("faults")
+}
+
+fn lacks(name: &str) -> bool {
+    root_attribute("data-missing").is_some_and(|missing| missing.contains(name))
 }
 
 /// Where `etcd-lab export --report-to` wants problems to be reported.

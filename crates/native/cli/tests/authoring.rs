@@ -197,7 +197,7 @@ fn added_lessons_join_the_built_in_ones_with_their_translations_and_win_a_clash(
     let (code, _, error) = export(&dir, "out");
     assert!(code == 0 && error.contains("the reference to v1 is left out"), "{error}");
     let (publish::Indexes { index, contents, .. }, missing) = exported_indexes(&dir);
-    assert_eq!(missing, "cka demonstrations incidents exams puzzles");
+    assert_eq!(missing, "cka demonstrations incidents faults exams puzzles");
     assert!(index.lessons[0].prerequisites.is_empty() && contents.paths[0].lessons == ["x1"]);
 
     let complete = add_built_in_lessons(&dir);

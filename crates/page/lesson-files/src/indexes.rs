@@ -55,6 +55,7 @@ impl Indexes {
             ("cka", audiences().all(|it| it != "cka")),
             ("demonstrations", audiences().all(|it| it != TEACHER_AUDIENCE)),
             ("incidents", self.catalogue.incidents.is_empty() && self.faults.kinds.is_empty()),
+            ("faults", self.faults.kinds.is_empty()),
             ("exams", self.catalogue.exams.is_empty()),
             ("puzzles", self.catalogue.puzzles.is_empty()),
         ];

@@ -250,10 +250,13 @@ fn render_choices(Props { course, .. }: &Props, draft: &UseReducerHandle<Draft>)
         groups.push(group(say("Puzzles").into(), puzzles.collect()));
         let incidents = catalogue.incidents.iter().map(|it| Item::Incident(it.scenario.id.clone()));
         groups.push(group(say("Incidents").into(), incidents.collect()));
-        let faults = Family::ALL.into_iter().flat_map(|family| {
-            (1..=FAULTS_PER_FAMILY)
-                .map(move |at| Item::Incident(Request::OfFamily(family, at).id()))
-        });
+        let faults = Family::ALL
+            .into_iter()
+            .filter(|_| crate::browser::site::has_faults())
+            .flat_map(|family| {
+                (1..=FAULTS_PER_FAMILY)
+                    .map(move |at| Item::Incident(Request::OfFamily(family, at).id()))
+            });
         groups.push(group(say("Break my cluster").into(), faults.collect()));
         let exams = catalogue.exams.iter().map(|exam| Item::Exam(exam.id.clone()));
         groups.push(group(say("Exams (assigned alone)").into(), exams.collect()));

@@ -44,8 +44,12 @@ impl Listing<'_> {
         };
         html! {
             <div key="incidents">
-                <FaultMap page={self.page.clone()} library={self.library.clone()} learner={self.learner.clone()} />
-                <div class="library-subhead">
+                if crate::browser::site::has_faults() {
+                    <FaultMap page={self.page.clone()} library={self.library.clone()} learner={self.learner.clone()} />
+                } else {
+                    { render_head(say("Troubleshooting"), AttrValue::default(), Html::default()) }
+                }
+                <div class="library-subhead" hidden={incidents.is_empty()}>
                     <h3>{ say("Incidents from real post-mortems") }</h3>
                     <p class="muted">{ say("An application keeps writing while you work. 10 to 25 minutes.") }</p>
                 </div>

@@ -50,7 +50,7 @@ fn listed_files(dir: &TempDir) -> Vec<String> {
     }
     let boot = build["required"][0].as_str().expect("a name");
     assert!(text("index.html").contains(boot) && sizes.contains_key(boot));
-    assert_eq!(sizes.keys().filter(|name| text(boot).contains(*name)).count(), 4);
+    assert_eq!(sizes.keys().filter(|name| text(boot).contains(*name)).count(), 5);
     sizes.keys().cloned().collect()
 }
 

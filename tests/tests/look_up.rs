@@ -10,7 +10,8 @@ use proto::Profile;
 pub(crate) fn answers() -> &'static Answers {
     static ANSWERS: LazyLock<Answers> = LazyLock::new(|| {
         let scenes = crate::built_in_scenes::compiled_scenes();
-        bundle::answers::collect(&test_support::workspace_path(""), &scenes).unwrap()
+        bundle::answers::collect(&test_support::workspace_path(""), &scenes)
+            .expect("the data compiles")
     });
     &ANSWERS
 }

@@ -6,7 +6,7 @@ const find = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (doc
 const field = /** @type {HTMLTextAreaElement} */ (find('[role=search] textarea'));
 
 // The lab's page answers. The text stays out of the address, which the server would see.
-field.onkeydown = (event) => {
+field.onkeydown = (/** @type {KeyboardEvent} */ event) => {
   if (event.key !== 'Enter' || event.isComposing) return;
   event.preventDefault();
   sessionStorage.setItem('etcd-lab.look-up', field.value);

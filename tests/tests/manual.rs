@@ -19,7 +19,7 @@ fn search_and_open(lab: &LabPage, query: &str, url: &str) {
     let result = lab.find(format!("[data-testid=manual-results] a[href^='manual/{url}']"));
     result.wait();
     assert_eq!(lab.id("library-search").value(), query);
-    lab.goto(&result.attribute("href").unwrap());
+    lab.goto(&result.attribute("href").expect("a link"));
     lab.wait_until("the section", || lab.find(":target").count() == 1);
 }
 

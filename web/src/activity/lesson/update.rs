@@ -440,7 +440,7 @@ pub(super) fn record_outcome(update: &mut LessonUpdate<'_>, outcome: StepOutcome
             progress.record_day(progress_id(&lesson.id), today);
         }
     });
-    // A case's address has the same cause each time, so whoever has seen its debrief has had help.
+    // An address always has the same fault, so a retry keeps counting the earlier help.
     let is_given_away = case.is_some() && outcome != StepOutcome::Unaided;
     save_attempt(update, |attempt| (attempt.hints, attempt.is_helped) = (0, is_given_away));
     record_assigned_step(update, outcome);
